@@ -37,8 +37,8 @@ export const specTexts = async (
 ): Promise<{ readonly before: string; readonly after: string }> => {
   const before = await committed(target, id);
   if (before === undefined) return { before: '', after: specText(written) };
-  const encrypted = saidEncryption(written) ?? saidEncryption(before) ?? false;
-  return { before: specText(before), after: specText(withEncryption(written, encrypted)) };
+  const step = saidEncryption(written) ?? saidEncryption(before) ?? 'none';
+  return { before: specText(before), after: specText(withEncryption(written, step)) };
 };
 
 /** What a commit changes in a spec, line by line as `diff -u` has it; nothing where nothing does. */

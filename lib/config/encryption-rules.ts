@@ -6,4 +6,9 @@ import type { Mistake } from '../core/schema-issues.js';
 export const encryptionMistakes = (properties: JsonObject, encrypts: boolean): readonly Mistake[] =>
   saidEncryption(properties) === undefined || encrypts
     ? []
-    : [{ path: ['Encryption'], message: 'must be left out with this flavor: it is for etcd alone' }];
+    : [
+        {
+          path: ['Encryption'],
+          message: 'must be left out with this flavor: it is for etcd, zookeeper and mysql',
+        },
+      ];

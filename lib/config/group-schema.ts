@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ENCRYPTION_STEPS } from '../core/encryption.js';
 import { GROUP_ID_PATTERN } from '../core/ids.js';
 import { backupSchema } from './backup-schema.js';
 import { hooks } from './hooks-schema.js';
@@ -305,11 +306,11 @@ export const groupFields = {
     .optional(),
   Warm: warm.optional(),
   Encryption: z
-    .enum(['required', 'none'])
+    .enum(ENCRYPTION_STEPS)
     .meta({
       description:
-        'Whether members of an etcd cluster, and its clients, authenticate each other by certificates and encrypt. It is decided when the cluster is founded, and stays',
-      absent: 'as the cluster was founded; a new one: `required`',
+        'Whether members of an etcd, ZooKeeper or Galera cluster, and its clients, authenticate each other by certificates and encrypt. A running cluster goes from one value to the next, and each step replaces its instances',
+      absent: 'as the cluster is; a new one: `required`',
       examples: ['none'],
     })
     .optional(),

@@ -284,7 +284,7 @@ const specOf = (
     ...(fields.Hooks === undefined ? {} : { hooks: toHooks(fields.Hooks) }),
     ...(fields.Backup === undefined ? {} : { backup: toBackup(fields.Backup) }),
     ...(fields.Warm === undefined ? {} : { warm: toWarm(fields.Warm) }),
-    ...(fields.Encryption === 'required' ? { encrypted: true } : {}),
+    ...(fields.Encryption === undefined ? {} : { encryption: fields.Encryption }),
     protect: fields.Protect ?? false,
     alarm: fields.Alarm ?? false,
     allow: fields.Allow ?? [],

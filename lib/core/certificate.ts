@@ -30,6 +30,8 @@ export const nextToEnd = (
 export const endingText = ({ instance, name, endsAt }: EndingCertificate): string => {
   const what = {
     'own.crt': 'its certificate',
+    'peer.crt': 'its certificate',
+    'served.crt': 'the certificate in use',
     'client.crt': "clients' certificate",
     'ca.crt': "the CA's certificate",
   }[name];

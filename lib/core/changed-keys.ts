@@ -55,7 +55,7 @@ const objectOf = (value: Json | undefined): JsonObject | undefined =>
 
 const isHashed = (path: readonly string[]): boolean => {
   const [top = '', properties, key = '', , inner = ''] = path;
-  if (top !== 'Instance' && top !== 'Flavor') return false;
+  if (top !== 'Instance' && top !== 'Flavor') return top === 'Encryption';
   if (isOfVolume(path) && UNHASHED_OF_VOLUMES.includes(inner)) return false;
   const unhashed = top === 'Instance' ? UNHASHED_KEYS : UNHASHED_OF_FLAVORS;
   return !(properties === 'Properties' && unhashed.includes(key));

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { saidEncryption } from './encryption.js';
 import { goMarshalIndent } from './go-json.js';
 import { type ConfigHash, configHash } from './ids.js';
 import { isJsonObject, type Json, type JsonObject } from './json.js';
@@ -17,15 +18,22 @@ export const UNHASHED_OF_VOLUMES: readonly string[] = ['Ebs'];
 
 /**
  * InfraKit's `InstanceHash` of a group's Properties: which instance and flavor config an instance was made from. Covers
- * `Plugin` and `Properties` of both as the user wrote them, and nothing else: not Allocation, not Updating.
+ * `Plugin` and `Properties` of both as the user wrote them, not Allocation, not Updating.
  */
 export const configHashOf = (properties: Json): ConfigHash => {
   const group = isJsonObject(properties) ? properties : {};
   const digest = createHash('sha1')
     .update(stableForm(withoutShapes(without(UNHASHED_KEYS, pluginOf(group.Instance)))))
     .update(stableForm(hashedFlavor(pluginOf(group.Flavor))))
+    .update(hashedEncryption(group))
     .digest();
   return configHash(base32(digest));
+};
+
+/** Each step has another hash than the next, so it rolls. The first and the last have InfraKit's: they never meet in one group. */
+const hashedEncryption = (group: JsonObject): string => {
+  const step = saidEncryption(group);
+  return step === 'allowed' || step === 'preferred' ? step : '';
 };
 
 /** Go's struct always has both fields: a missing plugin is the empty string, missing properties are null. */

@@ -1,4 +1,5 @@
 import type { Backup } from './backup.js';
+import type { Encryption } from './encryption.js';
 import type { Hook, ServiceHook } from './hooks.js';
 import type { ConfigHash, GroupId, LogicalId, SpecHash } from './ids.js';
 import type { Json } from './json.js';
@@ -158,8 +159,8 @@ export interface GroupSpec {
   /** What its cluster holds is saved. */
   readonly backup?: Backup;
   readonly warm?: WarmPool;
-  /** Members of its cluster, and clients, authenticate each other and encrypt. */
-  readonly encrypted?: true;
+  /** How far members of its cluster, and clients, authenticate each other and encrypt; absent: not at all. */
+  readonly encryption?: Encryption;
   /** Refuses destroy and shrink. */
   readonly protect: boolean;
   /** Adds one CloudWatch alarm of the group's own. */

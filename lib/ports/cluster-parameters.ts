@@ -8,6 +8,7 @@ import type { InstanceId } from '../core/ids.js';
  * - `cluster`: the cluster's id, once it is founded;
  * - `manager-token`, `worker-token`: SecureStrings that nodes join with;
  * - `ids/ca.key`, `ids/client.key`: SecureStrings; `ids/ca.crt`, `ids/client.crt`: the certificates to them, where it is encrypted;
+ * - `ids/encryption`: the step of encryption of the member that booted last;
  * - `managers/<instance id>`: SecureStrings with the addresses of nodes that can speak for all.
  */
 export interface ClusterParameters {

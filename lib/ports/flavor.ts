@@ -1,4 +1,5 @@
 import type { ClusterMember, ClusterView } from '../core/cluster.js';
+import type { Encryption } from '../core/encryption.js';
 import type { Allocation, PluginSpec } from '../core/group-spec.js';
 import type { GroupId, InstanceId, LogicalId, VolumeId } from '../core/ids.js';
 import type { HealthReport } from '../core/instance.js';
@@ -25,8 +26,8 @@ export interface FlavorContext {
   readonly stack: string;
   readonly group: GroupId;
   readonly allocation: Allocation;
-  /** A cluster that begins now is encrypted. One that is there stays as it is. */
-  readonly encrypted?: true;
+  /** @default 'none' */
+  readonly encryption?: Encryption;
   /** ARN of the customer key that nodes encrypt secrets of their cluster with. @default AWS's own for Parameter Store */
   readonly secretsKey?: string;
   /** What flavors by others prepared at the commit. */
@@ -243,7 +244,7 @@ export interface Flavor {
   keepsVolumes?(properties: Json): boolean;
   /** Whether a member may boot long before it is needed, and serves when it is started again; absent: no. */
   canBeWarm?(properties: Json): boolean;
-  /** Whether its cluster can be founded encrypted or in the clear; absent: there is no choice. */
+  /** Whether its cluster can be encrypted or speak in the clear; absent: there is no choice. */
   encrypts?(properties: Json): boolean;
   /** Of a cluster that keeps volumes: what makes a member the one that it was is in this folder, and so has to lie on one of them. */
   dataFolder?(properties: Json): string | undefined;

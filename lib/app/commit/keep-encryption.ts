@@ -1,9 +1,11 @@
-import { saidEncryption, withEncryption } from '../../core/encryption.js';
+import { type Encryption, saidEncryption, stepTowards, withEncryption } from '../../core/encryption.js';
 import type { GroupRecord } from '../../core/group-record.js';
 import type { GroupSpec, Revision } from '../../core/group-spec.js';
+import { isPresent } from '../../core/instance.js';
 import type { Issue } from '../../core/issue.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
+import type { Origin } from './origin.js';
 
 export interface KeptEncryption {
   readonly parsed: ParsedSpec;
@@ -12,40 +14,79 @@ export interface KeptEncryption {
   readonly issues: readonly Issue[];
 }
 
+interface Before {
+  readonly record: GroupRecord | undefined;
+  readonly current: Revision | undefined;
+  readonly origin: Origin;
+}
+
+const FOR_CLIENTS: Readonly<Record<Encryption, string>> = {
+  none: 'Encryption ends: clients that use a certificate cannot connect any more',
+  allowed: 'Clients may connect with or without encryption',
+  preferred: 'Members encrypt among each other; clients may connect with or without encryption',
+  required: 'Clients that do not encrypt cannot connect any more',
+};
+
 /**
- * Whether a cluster is encrypted is decided when it begins, and then stays: members that speak in the clear and others do not hear
- * each other. A new one is, unless its file says otherwise. One whose instances are there without a record is left to them.
+ * A new cluster is encrypted, unless its file says otherwise. One that runs stays as it is, or goes one step when its file says so: members
+ * that are two steps apart do not hear each other. One whose instances are there without a record is left to them.
  */
 export const keepEncryption = async (
-  runtime: Pick<Runtime, 'flavors' | 'instances' | 'parser'>,
+  runtime: Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'store'>,
   asked: ParsedSpec,
-  record: GroupRecord | undefined,
-  current: Revision | undefined,
+  { record, current, origin }: Before,
 ): Promise<KeptEncryption> => {
   const canEncrypt = ({ flavor: { plugin, properties } }: GroupSpec): boolean =>
     runtime.flavors.find(plugin)?.encrypts?.(properties) === true;
   if (!canEncrypt(asked.spec)) return { parsed: asked, says: [], issues: [] };
   const said = saidEncryption(asked.properties);
-  const as = (encrypted: boolean): ParsedSpec => {
-    const properties = withEncryption(asked.properties, encrypted);
-    if (properties === asked.properties) return asked;
-    const parsed = runtime.parser.group(asked.spec.id, properties);
-    return parsed.ok ? parsed.value : asked;
+  const as = (step: Encryption, ...says: readonly string[]): KeptEncryption => {
+    const properties = withEncryption(asked.properties, step);
+    const parsed =
+      properties === asked.properties ? undefined : runtime.parser.group(asked.spec.id, properties);
+    return { parsed: parsed?.ok ? parsed.value : asked, says, issues: [] };
   };
   const isThere = record !== undefined && record.watch !== 'destroyed';
   if (isThere && current !== undefined && canEncrypt(current.spec)) {
-    const encrypted = current.spec.encrypted === true;
-    const message = encrypted
-      ? 'must stay "required": the cluster was founded so'
-      : 'must stay "none": the cluster was founded without, and its members would not hear new ones';
-    const issues =
-      said === undefined || said === encrypted ? [] : [{ path: 'Properties.Encryption', message }];
-    return { parsed: as(encrypted), says: [], issues };
+    const from = current.spec.encryption ?? 'none';
+    const to = origin.name === 'rollback' ? backTo(from, said ?? 'none') : (said ?? from);
+    if (to === from) return as(from);
+    const message = await whyNot(runtime, record, from, to);
+    if (message === undefined) return as(to, FOR_CLIENTS[to]);
+    return { ...as(from), issues: [{ path: 'Properties.Encryption', message }] };
   }
+  if (said !== undefined) return as(said);
   const isNew = !isThere && (await runtime.instances.candidates([asked.spec.id])).length === 0;
-  const says =
-    isNew && said === undefined
-      ? ['Encrypted, as every new cluster: clients need its certificate ("Encryption": "none" leaves it out)']
-      : [];
-  return { parsed: as(said ?? isNew), says, issues: [] };
+  return isNew
+    ? as(
+        'required',
+        'Encrypted, as every new cluster: clients need its certificate ("Encryption": "none" leaves it out)',
+      )
+    : as('none');
+};
+
+/** A rollback takes one step back. To a revision of longer ago it brings back everything else. */
+const backTo = (from: Encryption, stored: Encryption): Encryption =>
+  stepTowards(from, stored) === stored ? stored : from;
+
+/** Members are launched from the steady revision, too: a cluster is at most one step from it, and may always turn back to it. */
+const whyNot = async (
+  { store }: Pick<Runtime, 'store'>,
+  { id, watch, steady, configHash, orders }: GroupRecord,
+  from: Encryption,
+  to: Encryption,
+): Promise<string | undefined> => {
+  const next = stepTowards(from, to);
+  if (next !== to)
+    return `must be "${next}" first, not "${to}": the cluster is at "${from}", and its members would not hear new ones`;
+  const stored = steady === undefined ? undefined : await store.spec(id, steady.specHash);
+  const whole = stored === undefined ? undefined : (saidEncryption(stored.properties) ?? 'none');
+  if (whole === to) return undefined;
+  if (watch !== 'watched') return `must stay "${from}" until the group is watched again`;
+  const members = (await store.instances(id)).filter(isPresent);
+  const isThrough =
+    whole === from && orders.length === 0 && members.every((member) => member.configHash === configHash);
+  return isThrough
+    ? undefined
+    : `must stay "${from}" until all members are up to date and healthy: see holdfast group describe ${id}`;
 };

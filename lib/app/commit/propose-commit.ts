@@ -97,7 +97,7 @@ export const proposeCommit = async (
   const record = await runtime.store.read(id);
   const current = record === undefined ? undefined : await readableRevision(runtime, record);
   const before = record?.watch === 'watched' ? current : undefined;
-  const encryption = await keepEncryption(runtime, written, record, current);
+  const encryption = await keepEncryption(runtime, written, { record, current, origin });
   const asked = encryption.parsed;
   const kept = keepsScale(record, current, asked, origin);
   const parsed = kept === undefined ? asked : reparsed(runtime, asked, kept);

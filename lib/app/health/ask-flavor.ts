@@ -79,14 +79,14 @@ export const flavorContext = (
     spec,
     pins,
   }: {
-    readonly spec: Pick<Revision['spec'], 'id' | 'allocation' | 'encrypted'>;
+    readonly spec: Pick<Revision['spec'], 'id' | 'allocation' | 'encryption'>;
     readonly pins?: Pick<Pins, 'prepared'>;
   },
 ): FlavorContext => ({
   stack,
   group: spec.id,
   allocation: spec.allocation,
-  ...(spec.encrypted ? { encrypted: true } : {}),
+  ...(spec.encryption === undefined ? {} : { encryption: spec.encryption }),
   ...(secretsKey === undefined ? {} : { secretsKey }),
   ...(pins?.prepared === undefined ? {} : { prepared: pins.prepared }),
 });

@@ -6,7 +6,11 @@ retry 300 install_etcd || { stage 'has no etcd: it cannot be installed'; exit 1;
 Instance=$(metadata instance-id) || exit
 Address=$(metadata local-ipv4) || exit
 mkdir -p "$DataDir" "${Program%/*}" && chmod 700 "$DataDir" && chown etcd:etcd "$DataDir" || exit
-declare -p Path Members DataDir Encryption Tls Instance Address >"$Settings"
+Owner=etcd
+# etcd reads certificates anew at each connection.
+take_renewed() { :; }
+keep_renewing DataDir
+declare -p Path Members DataDir Owner Encryption Tls Instance Address >"$Settings"
 declare -p SecretsKey AWS_ENDPOINT_URL_SSM AWS_ENDPOINT_URL >>"$Settings" 2>/dev/null
 {
   echo '#!/bin/bash'

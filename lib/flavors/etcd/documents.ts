@@ -1,31 +1,31 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 import { BACKUP_PARAMETERS, FROM, RESTORING, SAVING } from '../node/backup.js';
 import {
-  CERTIFICATES,
   CERTIFY,
+  ENSEMBLE,
   FETCH,
   INSTANCE_PATTERN,
   KEPT,
   nodeScript,
   PATH_PATTERN,
+  SECURE,
+  withoutComments,
 } from '../node/boot-script.js';
 import { shellFile } from '../shell-file.js';
 
-const ETCDCTL = CERTIFICATES + shellFile(import.meta.url, './etcdctl.sh');
+const ETCDCTL = ENSEMBLE + shellFile(import.meta.url, './etcdctl.sh');
 const SUPERVISE = shellFile(import.meta.url, './supervise.sh');
 const MEMBER =
   CERTIFY + KEPT + shellFile(import.meta.url, './return.sh') + shellFile(import.meta.url, './member.sh');
 const RENEW = shellFile(import.meta.url, './renew.sh');
 const KEYS = shellFile(import.meta.url, './keys.sh');
 
-/** User data has to be short. */
-const withoutComments = (script: string): string => script.replace(/^ *#.*\n/gm, '');
-
 /** What the boot script is made of, after `node.sh`. */
 export const BOOT: readonly string[] = [
   ETCDCTL,
   SUPERVISE,
   MEMBER,
+  SECURE,
   FETCH,
   shellFile(import.meta.url, './install.sh'),
   shellFile(import.meta.url, './boot.sh'),

@@ -1,15 +1,15 @@
 # What etcd's scripts ask and say. Member ids are hexadecimal: etcdctl's own JSON and `fields` print them as 64-bit numbers.
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 
-# scheme: of this member's URLs, and so of all others'.
-scheme() { if is_encrypted; then echo https; else echo http; fi; }
+# scheme: by which this member asks all others.
+scheme() { if encryption preferred; then echo https; else echo http; fi; }
 
 # way ADDRESS,...: how etcdctl reaches these members, as `Way`.
 way() {
   local scheme
   scheme=$(scheme)
   Way=(--endpoints="$scheme://${1//,/:2379,$scheme://}:2379")
-  ! is_encrypted || Way+=(--cacert="$Tls/ca.crt" --cert="$Tls/own.crt" --key="$Tls/own.key")
+  ! encryption preferred || Way+=(--cacert="$Tls/ca.crt" --cert="$Tls/own.crt" --key="$Tls/own.key")
 }
 
 # ctl ADDRESS,... WORD...: etcdctl at these members, for a few seconds. Never through a proxy.
@@ -51,18 +51,9 @@ reads() { ctl "$1" endpoint health >/dev/null 2>&1; }
 
 # has_port ADDRESS: etcd runs there. Without a quorum it does not open its port for clients after a start.
 has_port() {
-  local keys=()
-  ! is_encrypted || keys=(--cacert "$Tls/ca.crt" --cert "$Tls/own.crt" --key "$Tls/own.key")
   # It offers HTTP/2 at this port, and does not speak it.
-  curl -sf --http1.1 -m 2 -o /dev/null "${keys[@]}" "$(scheme)://$1:2380/version"
-}
-
-# lookup NAME: a parameter's value; 3 when there is none, 1 when that cannot be said.
-lookup() {
-  local answer
-  answer=$(ssm GetParameter "{\"Name\":\"$1\"}") && { json_field Value <<<"$answer"; return 0; }
-  case $answer in *ParameterNotFound*) return 3 ;; esac
-  return 1
+  encryption allowed && curl -sf --http1.1 -m 2 -o /dev/null --cacert "$Tls/ca.crt" --cert "$Tls/own.crt" --key "$Tls/own.key" "https://$1:2380/version" && return
+  ! encryption required && curl -sf -m 2 -o /dev/null "http://$1:2380/version"
 }
 
 # speaks ADDRESS CLUSTER: a voter of this very cluster that reads through its quorum.

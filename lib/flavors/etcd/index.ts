@@ -3,7 +3,7 @@ import type { Json } from '../../core/json.js';
 import { majorityOf } from '../../core/plan/quorum.js';
 import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backups } from '../node/backup.js';
-import { bootScript, clusterPath, secretsSetting } from '../node/boot-script.js';
+import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';
 import { addressesOf, addressIssues, clusterCommands } from '../node/cluster.js';
 import { propertyIssues } from '../property-issues.js';
 import { BOOT, DOCUMENTS, DRAIN, LOOK, RECOVER, RESTORE, SAVE, STOP, TIDY } from './documents.js';
@@ -51,8 +51,7 @@ export const etcd: Flavor = {
       DataDir: DataDir ?? DATA_DIR,
       Archive: Archive?.URL ?? '',
       Sha256: Archive?.SHA256 ?? '',
-      Encryption: context.encrypted ? 'required' : 'none',
-      ...secretsSetting(context),
+      ...encryptionSettings(context),
     };
     return { init: bootScript('etcd', settings, ...BOOT), tags: {} };
   },

@@ -10,16 +10,25 @@ stage() {
 
 has_data() { compgen -G "$DataDir/member/wal/*.wal" >/dev/null; }
 
-own_url() { echo "$(scheme)://$Address:2380"; }
+# own_url: as the others have it in their list.
+own_url() { if [ -e "$DataDir/holdfast-tls" ]; then echo "https://$Address:2380"; else echo "http://$Address:2380"; fi; }
 
-# launch FLAG...: etcd in the background; its process is $etcd. It reads its certificates anew at each connection. Only members
-# have the name that the others' ports take; a client's certificate opens the port for clients alone.
+# client_urls: on the way to encryption, one port takes both kinds of clients.
+client_urls() {
+  local IFS=, urls=()
+  encryption required || urls+=("http://$Address:2379" http://127.0.0.1:2379)
+  ! encryption allowed || urls+=("https://$Address:2379" https://127.0.0.1:2379)
+  echo "${urls[*]}"
+}
+
+# launch FLAG...: etcd in the background; its process is $etcd. Only members have the name that the others' ports take;
+# a client's certificate opens the port for clients alone.
 launch() {
   local own=() secrets=() user
   user=$(stat -c %U "$DataDir")
   [ "$user" != etcd ] || own=(setpriv --reuid etcd --regid etcd --clear-groups)
   [ "$(uname -m)" != aarch64 ] || export ETCD_UNSUPPORTED_ARCH=arm64
-  ! is_encrypted || secrets=(
+  ! encryption allowed || secrets=(
     --cert-file "$Tls/own.crt" --key-file "$Tls/own.key" --trusted-ca-file "$Tls/ca.crt" --client-cert-auth
     --peer-cert-file "$Tls/own.crt" --peer-key-file "$Tls/own.key" --peer-trusted-ca-file "$Tls/ca.crt" --peer-client-cert-auth
     --peer-cert-allowed-cn "$(member_name)"
@@ -30,9 +39,12 @@ launch() {
 
 # serve INITIAL: for clients, until it ends; its exit code. Data that is there beats what etcd is told of the others.
 serve() {
-  launch --listen-client-urls "$(scheme)://$Address:2379,$(scheme)://127.0.0.1:2379" --initial-cluster "$1" --initial-cluster-state existing
-  { exec 9>&-; ! is_encrypted || keep_renewing "$etcd"; } &
+  launch --listen-client-urls "$(client_urls)" --initial-cluster "$1" --initial-cluster-state existing
   promote
+  if has_moved; then
+    end_etcd
+    return 1
+  fi
   wait "$etcd"
   local code=$?
   [ "$code" != 0 ] || stage 'was taken out of the cluster'
@@ -64,10 +76,14 @@ announce() {
     "$1" "$cluster" && echo "$cluster" >"$DataDir/holdfast"
     code=$?
   fi
+  end_etcd
+  return "$code"
+}
+
+end_etcd() {
   kill -TERM "$etcd"
   retry 10 is_gone "$etcd" || kill -KILL "$etcd"
   wait "$etcd"
-  return "$code"
 }
 
 is_gone() { ! kill -0 "$1" 2>/dev/null; }
@@ -87,18 +103,9 @@ foreign() {
 
 refound() { put_parameter "$Path/cluster" "$1" String; }
 
-# secure [required]: gets certificates if the cluster has a CA; `required`: makes one.
-secure() {
-  [ -z "$secured" ] || return 0
-  privately trust "${1:-}" && secured=yes && return
-  stage "has no certificate: the CA under $Path/ids cannot be read or written, or signs nothing"
-  return 1
-}
-
 # join CLUSTER: through any member that speaks for it. Who else is listed at our address is gone: EC2 gives it to one only.
 join() {
   local peer stale answer
-  secure || return
   for peer in $Members; do
     [ "$peer" != "$Address" ] || continue
     speaks "$peer" "$1" || continue
@@ -115,7 +122,7 @@ join() {
 
 # begin: without data. Ends with data of our own, or with $Initial to begin with.
 begin() {
-  local cluster wait=1 code secured=''
+  local cluster wait=1 code
   clear_data || return
   while :; do
     cluster=$(lookup "$Path/cluster")
@@ -124,10 +131,8 @@ begin() {
       ! join "$cluster" || return 0
     elif [ "$code" = 3 ] && { create_parameter "$Path/first" "$Instance" || [ "$(lookup "$Path/first")" = "$Instance" ]; }; then
       stage 'founds the cluster'
-      if secure "$Encryption"; then
-        announce found
-        return
-      fi
+      announce found
+      return
     else
       stage 'waits for the cluster to be founded'
     fi
@@ -159,6 +164,9 @@ live() {
   exec 9>/run/holdfast-etcd.lock
   flock -n 9 || return 1
   has_disk "$DataDir" || { stage "waits for the disk of $DataDir"; return 1; }
+  # A disk may be all that is left of an encrypted cluster.
+  [ ! -e "$DataDir/holdfast-tls" ] || [ "$Encryption" != none ] || Encryption=required
+  secure || { stage "has no certificate: the CA under $Path/ids cannot be read or written, or signs nothing"; return 1; }
   if has_data; then come_back; else begin && mark_own; fi
   case $? in
     0) chown -R --reference="$DataDir" "$DataDir" && serve "${Initial:-$Instance=$(own_url)}" && ! was_out ;;

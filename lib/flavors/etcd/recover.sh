@@ -22,14 +22,14 @@ recover() {
   local folder=$DataDir/recovering
   rm -rf "$folder"
   mkdir "$folder" "$folder/old" && cp -a "$DataDir/member" "$folder/old/member" || return
-  export -f rescue retry reads ctl way scheme is_encrypted
+  export -f rescue retry reads ctl way scheme encryption
   export Instance
   # shellcheck disable=SC2016
   unshare --net bash -c 'rescue "$0"' "$folder" && renew "$folder" && replace "$folder" && announce refound
 }
 
 [ -e "$Settings" ] || refuse 'is no member'
-Instance='' Address='' DataDir='' Members='' Encryption=''
+Instance='' Address='' DataDir='' Members='' Encryption='' Owner=''
 # shellcheck source=/dev/null
 . "$Settings"
 cluster=$(lookup "$Path/cluster") || refuse "cannot read $Path/cluster"

@@ -3,24 +3,28 @@
 # clear_data: makes room for new data.
 clear_data() {
   [ -z "$Kept" ] || set_aside "$DataDir/member" || return
-  rm -rf "$DataDir/member" "$DataDir/holdfast" "$DataDir/holdfast-of" "$DataDir/holdfast-tls"
+  rm -rf "$DataDir/member" "$DataDir/holdfast" "$DataDir/holdfast-of" && mark_url
 }
 
-mark_own() {
-  echo "$Instance" >"$DataDir/holdfast-of"
-  ! is_encrypted || touch "$DataDir/holdfast-tls"
-}
+mark_own() { echo "$Instance" >"$DataDir/holdfast-of"; }
 
-# certified: with certificates, where the data is of a member that the others know by https.
-certified() {
-  local secured=''
-  is_encrypted || [ ! -e "$DataDir/holdfast-tls" ] || secure required
+mark_url() { if encryption preferred; then touch "$DataDir/holdfast-tls"; else rm -f "$DataDir/holdfast-tls"; fi; }
+
+# has_moved: its disk is of another step of encryption, and the others have its new URL now: etcd has to listen there.
+has_moved() {
+  local member url
+  url=$(scheme)://$Address:2380
+  [ "$url" != "$(own_url)" ] || return
+  until read -r _ member _ < <(status 127.0.0.1) && ctl 127.0.0.1 member update "$member" --peer-urls="$url"; do
+    ! is_gone "$etcd" || return
+    sleep 1
+  done
+  mark_url
 }
 
 # come_back: goes on as the member that the data is of. Data of another cluster is of no use: it joins as a new member.
 come_back() {
   local code
-  certified || return 1
   resume
   code=$?
   if [ -n "$Kept" ] && [ "$code" = 9 ]; then

@@ -1,24 +1,15 @@
 # Saves a copy of this member's data by mariabackup, made ready to start from.
 
-install_mariabackup() {
-  command -v mariabackup >/dev/null && return
-  if command -v apt-get >/dev/null; then
-    apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends mariadb-backup
-  else
-    dnf -q -y install mariadb-backup
-  fi
-}
-
 # copy FOLDER: needs room for the data, and for the file that it is packed into.
 copy() {
-  install_mariabackup >/dev/null 2>&1 || { say 'mariabackup cannot be installed'; return 1; }
+  { command -v mariabackup || packages mariadb-backup; } >/dev/null 2>&1 || { say 'mariabackup cannot be installed'; return 1; }
   mariabackup --backup --user=root --target-dir="$1/data" 2>"$1/log" >&2 && mariabackup --prepare --target-dir="$1/data" 2>>"$1/log" >&2 ||
     { say "mariabackup: $(tail -n 1 "$1/log")"; return 1; }
   tar -czf "$1/file" -C "$1/data" . && rm -rf "$1/data"
 }
 
 is_synced || { say 'is not in sync with its cluster'; exit 66; }
-cluster=$(known "$Path/cluster") || { say "cannot read $Path/cluster"; exit 66; }
+cluster=$(lookup "$Path/cluster") || { say "cannot read $Path/cluster"; exit 66; }
 # Whoever has founded a new cluster after a loss still has the backup of the old one as the newest.
 [ "$(tables)" != 0 ] || { say 'the cluster holds no table yet'; exit 66; }
 back_up "$cluster.tar.gz" /var/lib/holdfast-saving copy

@@ -8,11 +8,7 @@ give_up() {
 }
 
 install_mariadb() {
-  if command -v apt-get >/dev/null; then
-    apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends mariadb-server galera-4 rsync
-  else
-    dnf -q -y install mariadb-server mariadb-server-galera rsync
-  fi
+  if command -v apt-get >/dev/null; then packages mariadb-server galera-4 rsync; else packages mariadb-server mariadb-server-galera rsync; fi
 }
 
 installed() { command -v mariadbd && command -v galera_new_cluster && command -v rsync; } >/dev/null
@@ -37,6 +33,7 @@ wsrep_node_name = $Id
 wsrep_node_address = $Address
 wsrep_node_incoming_address = $Address:3306
 wsrep_sst_method = rsync
+$(encryption_lines)
 CNF
   [ -d /run/systemd/system ] || return 0
   mkdir -p /etc/systemd/system/mariadb.service.d
@@ -50,10 +47,10 @@ CNF
 # may_found: 0 when this instance is to found the cluster, 3 when it is founded, 1 while another one is at it.
 may_found() {
   local code
-  known "$Path/cluster" >/dev/null
+  lookup "$Path/cluster" >/dev/null
   code=$?
   [ "$code" = 3 ] || return $((code == 0 ? 3 : 1))
-  create_parameter "$Path/first" "$Id" || [ "$(known "$Path/first")" = "$Id" ]
+  create_parameter "$Path/first" "$Id" || [ "$(lookup "$Path/first")" = "$Id" ]
 }
 
 # settled: how it begins is decided.
@@ -65,13 +62,13 @@ settled() {
 
 # published: everybody can know which cluster there is, ours or one that was there before.
 published() {
-  create_parameter "$Path/cluster" "$Own" || Theirs=$(known "$Path/cluster")
+  create_parameter "$Path/cluster" "$Own" || Theirs=$(lookup "$Path/cluster")
 }
 
 join() {
   start
   retry 900 is_synced || give_up "has not joined within 15 minutes"
-  [ "$(status wsrep_cluster_state_uuid)" = "$(known "$Path/cluster")" ] || say "has joined another cluster than $Path/cluster"
+  [ "$(status wsrep_cluster_state_uuid)" = "$(lookup "$Path/cluster")" ] || say "has joined another cluster than $Path/cluster"
 }
 
 is_synced && exit 0
@@ -81,6 +78,9 @@ needs_curl
 installed || ! grep -qs '^ID="\?amzn' /etc/os-release || lacks 'MariaDB with Galera, and Amazon Linux has no package of it: use Ubuntu, Debian or an image that has both'
 installed || retry 300 install_mariadb || give_up "MariaDB cannot be installed"
 [ -d "$Data/mysql" ] || mariadb-install-db --user=mysql --datadir="$Data" --auth-root-authentication-method=socket >/dev/null || give_up "no data directory"
+retry 900 secure || give_up "has no certificate: the CA under $Path/ids cannot be read or written, or signs nothing"
+retry 300 prepare_encryption || give_up "cannot encrypt: stunnel cannot be installed, or $Path/ids/ca.key cannot be read"
+keep_renewing Data
 configure
 retry 900 settled || give_up "the cluster's founder was not heard of within 15 minutes"
 if [ "$How" = 3 ]; then

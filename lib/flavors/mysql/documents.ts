@@ -1,9 +1,9 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 import { BACKUP_PARAMETERS, FROM, RESTORING, SAVING } from '../node/backup.js';
-import { nodeScript, PATH_PATTERN } from '../node/boot-script.js';
+import { CERTIFY, ENSEMBLE, nodeScript, PATH_PATTERN, SECURE, withoutComments } from '../node/boot-script.js';
 import { shellFile } from '../shell-file.js';
 
-const GALERA = shellFile(import.meta.url, './galera.sh');
+const GALERA = ENSEMBLE + shellFile(import.meta.url, './galera.sh');
 const DATA = shellFile(import.meta.url, './data.sh');
 
 export const LOOK = 'mysql-look';
@@ -13,7 +13,13 @@ export const SAVE = 'mysql-backup';
 export const RESTORE = 'mysql-restore';
 
 /** The parts of the boot script. */
-export const BOOT = [GALERA, shellFile(import.meta.url, './boot.sh')] as const;
+export const BOOT: readonly string[] = [
+  GALERA,
+  CERTIFY,
+  SECURE,
+  shellFile(import.meta.url, './encrypt.sh'),
+  shellFile(import.meta.url, './boot.sh'),
+].map(withoutComments);
 
 const path = { Path: { description: "Path of the cluster's parameters", pattern: PATH_PATTERN } };
 

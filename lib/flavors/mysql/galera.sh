@@ -11,12 +11,12 @@ is_synced() { [ "$(status wsrep_cluster_status) $(status wsrep_ready) $(status w
 
 is_primary() { [ "$(status wsrep_cluster_status)" = Primary ]; }
 
-# known NAME: a parameter's value; 3 when there is none, 1 when that cannot be told.
-known() {
-  local answer
-  answer=$(ssm GetParameter "{\"Name\":\"$1\",\"WithDecryption\":true}") && json_field Value <<<"$answer" && return
-  case $answer in *ParameterNotFound*) return 3 ;; esac
-  return 1
+packages() {
+  if command -v apt-get >/dev/null; then
+    apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$@"
+  else
+    dnf -q -y install "$@"
+  fi
 }
 
 # start [--wsrep-new-cluster]: the server; one that fails is started again, until it is stopped.

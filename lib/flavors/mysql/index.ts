@@ -5,7 +5,7 @@ import type { Json } from '../../core/json.js';
 import { majorityOf } from '../../core/plan/quorum.js';
 import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backups } from '../node/backup.js';
-import { bootScript, clusterPath } from '../node/boot-script.js';
+import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';
 import { addressesOf, clusterCommands } from '../node/cluster.js';
 import { propertyIssues } from '../property-issues.js';
 import { BOOT, DOCUMENTS, DRAIN, LOOK, RECOVER, RESTORE, SAVE } from './documents.js';
@@ -51,7 +51,11 @@ export const mysql: Flavor = {
   validate: (properties, allocation) => [...ownIssues(properties), ...allocationIssues(allocation)],
 
   prepare: (properties, context) => {
-    const settings = { Path: pathOf(properties, context), Peers: addressesOf(context.allocation).join(',') };
+    const settings = {
+      Path: pathOf(properties, context),
+      Peers: addressesOf(context.allocation).join(','),
+      ...encryptionSettings(context),
+    };
     return { init: bootScript('mysql', settings, ...BOOT), tags: {} };
   },
 
@@ -82,6 +86,8 @@ export const mysql: Flavor = {
   }),
 
   ...backups(command, SAVE, RESTORE),
+
+  encrypts: () => true,
 
   quorum: (_properties, allocation) => ({ majorityOf: declaredSize(allocation) }),
 

@@ -6,8 +6,9 @@
 #   member <uuid or -> <address>, one line each
 #   end <number of lines before>
 # Exit 66: the server does not answer; `cluster none` before it when no cluster is founded yet.
+tell_ends
 values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
-  known "$Path/cluster" >/dev/null
+  lookup "$Path/cluster" >/dev/null
   [ $? != 3 ] || echo 'cluster none'
   if pgrep -x mariadbd >/dev/null; then say "mariadbd runs, but does not answer yet"; else say "$(lack || echo 'mariadbd does not run')"; fi
   exit 66

@@ -8,9 +8,16 @@ const SHORT_NODE = NODE.replace(/^#.*\n/gm, '');
 /** How archives come to a node, for boot scripts. */
 export const FETCH = shellFile(import.meta.url, './fetch.sh');
 
-/** Which certificates a member of a cluster has, for documents; and how it gets them. */
-export const CERTIFICATES = shellFile(import.meta.url, './certificates.sh');
+/** What all scripts of etcd, ZooKeeper and Galera begin with: their cluster's parameters, and the certificates that a member has. */
+export const ENSEMBLE =
+  shellFile(import.meta.url, './lookup.sh') + shellFile(import.meta.url, './certificates.sh');
+
+/** How a member gets certificates, and when. */
 export const CERTIFY = shellFile(import.meta.url, './certify.sh');
+export const SECURE = shellFile(import.meta.url, './secure.sh');
+
+/** User data has to be short. */
+export const withoutComments = (script: string): string => script.replace(/^ *#(?!!).*\n/gm, '');
 
 /** What members do whose data may lie on a volume of their place. */
 export const KEPT = shellFile(import.meta.url, './kept.sh');
@@ -39,6 +46,12 @@ export const bootScript = (
 /** What `put_parameter` encrypts with: for boot scripts of nodes that share secrets. */
 export const secretsSetting = ({ secretsKey }: FlavorContext): Readonly<Record<string, string>> =>
   secretsKey === undefined ? {} : { SecretsKey: secretsKey };
+
+/** The settings of `secure.sh` that the group has a say in. */
+export const encryptionSettings = (context: FlavorContext): Readonly<Record<string, string>> => ({
+  Encryption: context.encryption ?? 'none',
+  ...secretsSetting(context),
+});
 
 /** A document's script: the functions of `node.sh`, then its own part. */
 export const nodeScript = (...parts: readonly string[]): string => [NODE, ...parts].join('\n');

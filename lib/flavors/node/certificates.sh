@@ -1,7 +1,8 @@
 # The certificates of this machine: its own, those that clients share, and the CA's. None where the cluster speaks in the clear.
 Tls=/var/lib/holdfast/tls
 
-is_encrypted() { [ -e "$Tls/own.crt" ]; }
+# encryption STEP: this machine is at this step of `allowed`, `preferred` and `required`, or beyond.
+encryption() { [ -e "$Tls/$1" ]; }
 
 # lasts FILE DAYS
 lasts() { openssl x509 -in "$1" -noout -checkend "$(($2 * 86400))" >/dev/null 2>&1; }

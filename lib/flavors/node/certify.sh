@@ -1,6 +1,6 @@
 # How members and clients of a cluster get their certificates, all by one CA. Under `ids` of the cluster's parameters are `ca.key` and
-# `ca.crt`, and `client.key` and `client.crt`, which clients share. A cluster without `ca.crt` speaks in the clear. Settings: Path,
-# Address, and DataDir, whose owner reads what this machine has in $Tls.
+# `ca.crt`, and `client.key` and `client.crt`, which clients share. Settings: Path, Address, Encryption, and Owner, who reads
+# what this machine has in $Tls.
 
 # privately COMMAND...: in a folder in memory, which goes with it: the CA's key is on no disk.
 privately() (
@@ -14,13 +14,9 @@ privately() (
 
 # pem FILE: the parameter of that name, unless the file is here; 3 when there is none, 1 when that cannot be said.
 pem() {
-  local answer value line='\n'
+  local value line='\n'
   [ ! -s "$1" ] || return 0
-  if answer=$(ssm GetParameter "{\"Name\":\"$Path/ids/$1\",\"WithDecryption\":true}"); then
-    value=$(json_field Value <<<"$answer")
-    echo "${value//"$line"/$'\n'}" >"$1"
-  elif [[ $answer == *ParameterNotFound* ]]; then return 3
-  else return 1; fi
+  value=$(lookup "$Path/ids/$1") && echo "${value//"$line"/$'\n'}" >"$1"
 }
 
 # text FILE: as a string of JSON.
@@ -49,7 +45,7 @@ request() {
 make_ca() {
   pem ca.crt
   case $? in 0) return ;; 3) ;; *) return 1 ;; esac
-  has_openssl && { pem ca.key || { new_key ca.key && share ca.key; }; } || return
+  pem ca.key || { new_key ca.key && share ca.key; } || return
   request -x509 -key ca.key -days 10950 -subj "/CN=CA of $(cluster_name)" -out ca.crt && share ca.crt String
 }
 
@@ -65,11 +61,12 @@ sign() {
   request -key "$1.key" -subj "/CN=$2" | openssl x509 -req -CA ca.crt -CAkey ca.key -set_serial "0x$(openssl rand -hex 16)" -days "$days" -out "$1.crt" -extfile <(printf '%s\n' basicConstraints=CA:false keyUsage=digitalSignature "${@:3}") 2>/dev/null
 }
 
+# sign_own NAME: NAME.crt for the key of this machine.
+sign_own() { cp "$Tls/own.key" "$1.key" && sign "$1" "$(member_name)" "subjectAltName=IP:$Address,IP:127.0.0.1" extendedKeyUsage=serverAuth,clientAuth; }
+
 # certify: this machine's certificate, where it ends within 60 days. Whatever became of the CA, running software trusts the one that
 # it began with: nothing is signed by another.
-certify() {
-  lasts "$Tls/own.crt" 60 || { pem ca.key && pem ca.crt && cp "$Tls/own.key" . && sign own "$(member_name)" "subjectAltName=IP:$Address,IP:127.0.0.1" extendedKeyUsage=serverAuth,clientAuth && keep own.crt; }
-}
+certify() { lasts "$Tls/own.crt" 60 || { pem ca.key && pem ca.crt && sign_own own && keep own.crt; }; }
 
 # certify_clients: the same of the certificate that clients share.
 certify_clients() {
@@ -81,35 +78,16 @@ certify_clients() {
   keep client.crt
 }
 
-# keep FILE: puts a certificate into $Tls in one step.
+# keep FILE [CA]: puts a certificate into $Tls in one step.
 keep() {
-  openssl verify -CAfile "$Tls/ca.crt" "$1" >/dev/null && install -m 640 "$1" "$Tls/$1.new" && chown --reference="$DataDir" "$Tls/$1.new" && mv "$Tls/$1.new" "$Tls/$1"
+  openssl verify -CAfile "$Tls/${2:-ca.crt}" "$1" >/dev/null && install -m 640 -o "$Owner" "$1" "$Tls/$1.new" && mv "$Tls/$1.new" "$Tls/$1"
 }
 
 certify_all() { certify && certify_clients; }
 
-# trust [required]: takes the cluster's CA, before anything runs that uses it; without one, gives up all certificates. `required`:
-# makes it. Clients get their certificate when there is something to connect to.
+# trust: takes the cluster's CA, before anything runs that uses it.
 trust() {
-  [ "${1:-}" != required ] || make_ca || return
-  pem ca.crt
-  case $? in
-    0) has_openssl || return ;;
-    3) rm -rf "$Tls"; return ;;
-    *) return 1 ;;
-  esac
+  has_openssl && make_ca || return
   cmp -s ca.crt "$Tls/ca.crt" || rm -f "$Tls/own.crt"
-  install -d -m 755 "${Tls%/*}" "$Tls" && { [ -e "$Tls/own.key" ] || new_key "$Tls/own.key"; } && cp ca.crt "$Tls/ca.crt" && chmod 640 "$Tls"/* && chown -R --reference="$DataDir" "$Tls" && certify
-}
-
-# keep_renewing PID: twice a day, for as long as that process runs; each ten minutes while it fails.
-keep_renewing() {
-  local next=0
-  while kill -0 "$1" 2>/dev/null; do
-    if [ "$SECONDS" -ge "$next" ]; then
-      next=$((SECONDS + 43200))
-      privately certify_all || { say 'cannot renew certificates'; next=$((SECONDS + 600)); }
-    fi
-    sleep 60
-  done
+  { [ -e "$Tls/own.key" ] || new_key "$Tls/own.key"; } && cp ca.crt "$Tls/ca.crt" && chown "$Owner" "$Tls"/* && certify
 }

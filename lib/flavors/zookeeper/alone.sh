@@ -10,7 +10,7 @@ start_alone() {
   local file
   file=$Home/zoo.cfg.dynamic.$(printf '%x' $((($1 << 32) + 0xffffffff)))
   rm -f "$Home"/zoo.cfg.dynamic*
-  printf 'server.%s=%s:2888:3888:participant;0.0.0.0:2181\n' "$id" "$address" >"$file"
+  entry "$id" "$address" participant >"$file"
   sed -i "s|^dynamicConfigFile=.*|dynamicConfigFile=$file|" "$Home/zoo.cfg"
   openssl rand -hex 8 >"$Home/cluster"
   chown zookeeper: "$Home"/zoo.cfg*

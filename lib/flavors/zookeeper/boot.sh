@@ -50,6 +50,7 @@ standaloneEnabled=false
 reconfigEnabled=true
 4lw.commands.whitelist=srvr,conf
 DigestAuthenticationProvider.superDigest=super:$digest
+$(encryption_lines)
 dynamicConfigFile=$Home/zoo.cfg.dynamic
 CFG
   chmod 750 "$Home"
@@ -72,7 +73,7 @@ WantedBy=multi-user.target
 UNIT
 }
 
-entry() { echo "server.$Server=$Address:2888:3888:$1;0.0.0.0:2181"; }
+own_entry() { entry "$Server" "$Address" "$1"; }
 
 # found: alone, once for each ensemble. Its id is written first: by that all others know that it is not theirs to found.
 found() {
@@ -84,7 +85,7 @@ found() {
     3) put_parameter "$Path/manager-token" "$(openssl rand -hex 24)" || return ;;
     *) return 1 ;;
   esac
-  entry participant | write_files || return
+  own_entry participant | write_files || return
   [ -e "$Home/cluster" ] || openssl rand -hex 8 >"$Home/cluster"
   create_parameter "$Path/cluster" "$(cat "$Home/cluster")" || is_founder || return
   say "founds the ensemble as server $Server"
@@ -115,7 +116,7 @@ prepare_join() {
     removed "$peer" "$mine"
     return 1
   fi
-  { echo "$list"; entry observer; } | write_files
+  { echo "$list"; own_entry observer; } | write_files
 }
 
 prepare() {
@@ -137,14 +138,25 @@ enlisted() {
   known "$Path/ids/$Instance"
   case $? in
     0) say 'is not to join any more'; exit 1 ;;
-    3) reconfigure "$peer" "-add $(entry participant)" ;;
+    3) reconfigure "$peer" "-add $(own_entry participant)" ;;
   esac
+  return 1
+}
+
+# is_current: the others have the line that it has of itself, which another step of encryption changes.
+is_current() {
+  local peer
+  peer=$(peer) || { [ "$(servers 127.0.0.1)" = "$Server $Address participant" ]; return; }
+  entries "$peer" | grep -qxF "$(own_entry participant)" && return
+  ! servers "$peer" | grep -qx "$Server $Address participant" || reconfigure 127.0.0.1 "-add $(own_entry participant)"
   return 1
 }
 
 retry 900 install_all || { say 'cannot install ZooKeeper'; exit 1; }
 Instance=$(metadata instance-id) && Address=$(metadata local-ipv4) || exit 1
-Server=''
+Server='' Back=''
+retry 3600 secure && serve_own || { say "has no certificate: the CA under $Path/ids cannot be read or written, or signs nothing"; exit 1; }
+keep_renewing Home
 keep_home || { say 'cannot go on with its disk'; exit 1; }
 if [ ! -e "$Home/zoo.cfg" ]; then
   retry 3600 prepare || { say 'nobody of the ensemble can be reached'; exit 1; }
@@ -158,3 +170,4 @@ if [ ! -e "$Home/joined" ]; then
   touch "$Home/joined"
   say "joined as server $Server"
 fi
+[ -z "$Back" ] || retry 3600 is_current

@@ -2,15 +2,19 @@ import type { NodeDocument } from '../../ports/flavor.js';
 import { BACKUP_PARAMETERS, FROM, RESTORING, SAVING } from '../node/backup.js';
 import {
   ADDRESS_PATTERN,
+  CERTIFY,
+  ENSEMBLE,
   FETCH,
   INSTANCE_PATTERN,
   KEPT,
   nodeScript,
   PATH_PATTERN,
+  SECURE,
+  withoutComments,
 } from '../node/boot-script.js';
 import { shellFile } from '../shell-file.js';
 
-const MEMBER = shellFile(import.meta.url, './member.sh');
+const MEMBER = ENSEMBLE + shellFile(import.meta.url, './member.sh');
 const SUPERVISE = shellFile(import.meta.url, './supervise.sh');
 const ALONE = shellFile(import.meta.url, './alone.sh');
 const NODES = shellFile(import.meta.url, './nodes.sh');
@@ -21,10 +25,13 @@ export const BOOT: readonly string[] = [
   SUPERVISE,
   FETCH,
   KEPT,
+  CERTIFY,
+  SECURE,
+  shellFile(import.meta.url, './encrypt.sh'),
   shellFile(import.meta.url, './return.sh'),
   shellFile(import.meta.url, './install.sh'),
   shellFile(import.meta.url, './boot.sh'),
-];
+].map(withoutComments);
 
 const Path = { description: "Where the ensemble's parameters are", pattern: PATH_PATTERN };
 const SERVER = `[0-9]{1,3}=${ADDRESS_PATTERN.slice(1, -1)}`;

@@ -2,7 +2,7 @@ import type { Json } from '../../core/json.js';
 import { majorityOf } from '../../core/plan/quorum.js';
 import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backups } from '../node/backup.js';
-import { bootScript, clusterPath, secretsSetting } from '../node/boot-script.js';
+import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';
 import { addressesOf, addressIssues, clusterCommands } from '../node/cluster.js';
 import { propertyIssues } from '../property-issues.js';
 import { BOOT, DOCUMENTS, DRAIN, LOOK, RECOVER, RESTORE, SAVE, STOP, TIDY } from './documents.js';
@@ -58,7 +58,7 @@ export const zookeeper: Flavor = {
       DataDir: DataDir ?? DATA_DIR,
       Archive: Archive?.URL ?? '',
       Sha256: Archive?.SHA256 ?? '',
-      ...secretsSetting(context),
+      ...encryptionSettings(context),
     };
     return { init: bootScript('zookeeper', settings, ...BOOT), tags: {} };
   },
@@ -99,6 +99,8 @@ export const zookeeper: Flavor = {
   recover: (properties, context) => ({ on: 'itself', command: command(RECOVER, properties, context) }),
 
   ...backups(command, SAVE, RESTORE),
+
+  encrypts: () => true,
 
   keepsVolumes: () => true,
 

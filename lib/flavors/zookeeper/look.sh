@@ -6,6 +6,7 @@
 #   end <number of lines before this one>
 # Exit code 66: not set up as a member of this ensemble.
 is_member || { say "$(lack || echo 'not set up as a member of this ensemble yet')"; exit 66; }
+tell_ends
 answer=$(ask 127.0.0.1 srvr) || answer=$(ask 127.0.0.1 srvr)
 mode=$(sed -n 's/^Mode: //p' <<<"$answer")
 case $answer in

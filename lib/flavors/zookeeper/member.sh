@@ -2,8 +2,22 @@
 
 Home=/var/lib/holdfast/zookeeper
 
-# ask ADDRESS WORD: the answer to a four-letter word, in three seconds.
+# is_far ADDRESS: it is asked at its encrypted port. A server always takes its own machine in the clear.
+is_far() { [ "$1" != 127.0.0.1 ] && encryption preferred; }
+
+# entry ID ADDRESS ROLE: the line of this machine in the configuration.
+entry() {
+  local open=0.0.0.0
+  ! encryption required || open=127.0.0.1
+  echo "server.$1=$2:2888:3888:$3;$open:2181"
+}
+
+# ask ADDRESS WORD: the answer to a four-letter word, in a few seconds.
 ask() {
+  if is_far "$1"; then
+    printf %s "$2" | timeout 5 openssl s_client -quiet -verify_return_error -verify_ip "$1" -CAfile "$Tls/ca.crt" -cert "$Tls/own.crt" -key "$Tls/own.key" -connect "$1:2281" 2>/dev/null
+    return
+  fi
   # shellcheck disable=SC2016
   timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/2181" && printf %s "$1" >&3 && cat <&3' "$1" "$2" 2>/dev/null
 }
@@ -20,17 +34,19 @@ entries() { ask "$1" conf | grep '^server\.'; }
 servers() { entries "$1" | fields; }
 fields() { sed -n 's/^server\.\([0-9]*\)=\([0-9.]*\):[0-9]*:[0-9]*:\([a-z]*\).*/\1 \2 \3/p'; }
 
+# classpath: Debian's zookeeper.jar names only a part of Netty, which encrypts.
 classpath() {
-  if [ -d /opt/zookeeper/lib ]; then echo '/opt/zookeeper/conf:/opt/zookeeper/lib/*'; else echo /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar; fi
+  if [ -d /opt/zookeeper/lib ]; then echo '/opt/zookeeper/conf:/opt/zookeeper/lib/*'; else echo /usr/share/java/{zookeeper,slf4j-simple,netty-codec,netty-resolver,netty-transport-native-unix-common}.jar | tr ' ' :; fi
 }
 
 # reconfigure ADDRESS CHANGE: asks for it as the ensemble's superuser. Whether it was done is seen in the configuration only:
 # a leader that takes itself out also drops this connection.
 reconfigure() {
-  local token
+  local token port=2181 way=()
+  ! is_far "$1" || port=2281 way=(-Dzookeeper.{client.secure=true,clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty,ssl.keyStore.location="$Tls/served.pem",ssl.trustStore.location="$Tls/ca.crt",ssl.trustStore.type=PEM})
   token=$(parameter "$Path/manager-token") && [ -n "$token" ] || return
   printf '%s\n' "addauth digest super:$token" "reconfig $2" quit |
-    timeout 20 java -Xmx64m -XX:TieredStopAtLevel=1 -cp "$(classpath)" org.apache.zookeeper.ZooKeeperMain -server "$1:2181" >/dev/null 2>&1
+    timeout 20 java -Xmx64m -XX:TieredStopAtLevel=1 "${way[@]}" -cp "$(classpath)" org.apache.zookeeper.ZooKeeperMain -server "$1:$port" >/dev/null 2>&1
   return 0
 }
 
@@ -50,9 +66,4 @@ own_file() { sed -n 's/^dynamicConfigFile=//p' "$Home/zoo.cfg"; }
 is_member() { [ -e "$Home/zoo.cfg" ] && [ "$(cat "$Home/path")" = "$Path" ]; }
 
 # known NAME: 0 when there is such a parameter, 3 when there is none, 1 when that cannot be said.
-known() {
-  local answer
-  answer=$(ssm GetParameter "{\"Name\":\"$1\"}") && return
-  case $answer in *ParameterNotFound*) return 3 ;; esac
-  return 1
-}
+known() { lookup "$1" >/dev/null; }

@@ -57,6 +57,7 @@ tell_again() {
 renew_files() {
   local file
   file=$(own_file)
+  sed -i "s/^server\.$Server=.*/$(entry "$Server" "$Address" participant)/" "$file"
   write_files <<<"$(cat "$file")" || return
   sed -i "s|^dynamicConfigFile=.*|dynamicConfigFile=$file|" "$Home/zoo.cfg.new"
   chown -R zookeeper: "$DataDir" && mv "$Home/zoo.cfg.new" "$Home/zoo.cfg"

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { encryptionOf, stepTowards } from '../../core/encryption.js';
 import type { Instant } from '../../core/ids.js';
 import type { Boot, Site } from './machine.js';
 
@@ -14,29 +15,39 @@ const endOf = (certificate: string): Instant => {
   return Date.parse(made ?? new X509Certificate(certificate).validTo);
 };
 
+/** What a machine has of certificates. Plain JSON. */
+export interface Certified {
+  /** When their CA ends; absent where its cluster speaks in the clear. */
+  readonly caEndsAt?: Instant;
+}
+
 /**
- * What `certificates.sh` does for a member that boots: makes the cluster's CA if it is to found an encrypted one, and learns how
- * its cluster speaks. @returns when the CA ends; `undefined` for a cluster that speaks in the clear.
- * @throws when the boot script is of a release that knows no encryption, and the cluster has one.
+ * What `secure.sh` does for a member that boots: takes a step of encryption that the others understand, and makes the CA if there is none.
+ * @throws when the boot script is of a release that knows no encryption, and the cluster needs it.
  */
 export const certify = async (
   site: Site,
   { machine, software: { settings } }: Pick<Boot, 'machine' | 'software'>,
   founds: boolean,
-): Promise<Instant | undefined> => {
+): Promise<Certified> => {
   const parameters = site.parameters(machine);
   const at = (name: string) => `${settings.Path}/ids/${name}`;
-  if (founds && settings.Encryption === 'required' && (await parameters.get(at('ca.crt'))) === undefined) {
-    await parameters.put(at('ca.key'), `key ${site.random.id()}`);
-    await parameters.put(at('client.key'), `key ${site.random.id()}`);
-    const certificate = `made up, ends ${timeText(site.clock.now() + CA_MS)}`;
-    await parameters.create(at('ca.crt'), certificate);
-    await parameters.create(at('client.crt'), certificate);
-  }
-  const ca = await parameters.get(at('ca.crt'));
-  if (ca !== undefined && settings.Encryption === undefined)
+  const wanted = encryptionOf(settings.Encryption) ?? 'none';
+  const told = encryptionOf(await parameters.get(at('encryption')));
+  const last = told ?? (founds ? wanted : 'none');
+  const step = stepTowards(last, wanted) === wanted ? wanted : last;
+  if (step !== 'none' && settings.Encryption === undefined)
     throw new Error('speaks in the clear, and no member answers');
-  return ca === undefined ? undefined : endOf(ca);
+  if (step !== (told ?? 'none')) await parameters.put(at('encryption'), step, 'String');
+  if (step === 'none') return {};
+  const ca = await parameters.get(at('ca.crt'));
+  if (ca !== undefined) return { caEndsAt: endOf(ca) };
+  await parameters.put(at('ca.key'), `key ${site.random.id()}`);
+  await parameters.put(at('client.key'), `key ${site.random.id()}`);
+  const certificate = `made up, ends ${timeText(site.clock.now() + CA_MS)}`;
+  await parameters.create(at('ca.crt'), certificate);
+  await parameters.create(at('client.crt'), certificate);
+  return { caEndsAt: endOf(certificate) };
 };
 
 /** What a document that looks says of certificates, on standard error. */

@@ -1,4 +1,4 @@
-import type { Instant } from '../../core/ids.js';
+import type { Certified } from './certificates.js';
 import { type ElectionTimes, type Leadership, leadershipAt } from './leadership.js';
 import type { ClusterTruth, Machine, Site } from './machine.js';
 
@@ -20,12 +20,10 @@ export interface Ensemble {
 }
 
 /** What a machine has on its disk: the ensemble that it was set up for, whatever the ensemble says. */
-export interface Disk {
+export interface Disk extends Certified {
   readonly ensemble: string;
   /** Its own name in it. */
   readonly name: string;
-  /** When the CA of its certificates ends; absent where its cluster speaks in the clear. */
-  readonly caEndsAt?: Instant;
   /** The boot script has come to its good end: it is not run again. */
   done: boolean;
   /** The server was stopped for good; whoever gets the disk starts it again. */

@@ -1,5 +1,5 @@
 import { certify, warningOf } from './certificates.js';
-import { type Disk, decides, type Ensemble, ensembles, leads, type Member } from './ensembles.js';
+import { decides, type Ensemble, ensembles, leads, type Member } from './ensembles.js';
 import { comeBack, stopsMember } from './kept-members.js';
 import { type ElectionTimes, majorityOf } from './leadership.js';
 import {
@@ -28,11 +28,6 @@ export const etcdModel = (site: Site): SoftwareModel => {
   const world = ensembles(site, 'etcd', ELECTION);
   const newId = () => site.random.id().replaceAll('-', '').slice(0, 16).replace(/^0+/, '');
 
-  const secure = async (run: Boot, founds: boolean): Promise<Pick<Disk, 'caEndsAt'>> => {
-    const caEndsAt = await certify(site, run, founds);
-    return caEndsAt === undefined ? {} : { caEndsAt };
-  };
-
   const found = async (run: Boot, path: string): Promise<void> => {
     const { machine } = run;
     const parameters = site.parameters(machine);
@@ -40,7 +35,7 @@ export const etcdModel = (site: Site): SoftwareModel => {
       (await parameters.create(`${path}/first`, machine.id)) ||
       (await parameters.get(`${path}/first`)) === machine.id;
     if (!isFirst) throw new Error('another member founds the cluster');
-    const secrets = await secure(run, true);
+    const secrets = await certify(site, run, true);
     await site.clock.sleep(TIMES.startMs);
     const disk = world.diskOf(machine.id) ?? { ensemble: newId(), name: newId(), done: false, ...secrets };
     if (world.byId(disk.ensemble) === undefined) {
@@ -54,7 +49,7 @@ export const etcdModel = (site: Site): SoftwareModel => {
   const join = async (run: Boot, ensemble: Ensemble): Promise<void> => {
     const { machine, isUnderWay } = run;
     if (world.diskOf(machine.id) === undefined) {
-      const secrets = await secure(run, false);
+      const secrets = await certify(site, run, false);
       for (const stale of ensemble.members.filter(({ address }) => address === machine.address))
         world.remove(ensemble, stale);
       await site.clock.sleep(TIMES.changeMs);

@@ -1,3 +1,4 @@
+import { type Certified, certify, warningOf } from './certificates.js';
 import { GALERA_TIMES, type Galera, galeraTruth, isPrimary, settleGalera } from './galera-state.js';
 import {
   type AnswerDocument,
@@ -20,6 +21,7 @@ export const galeraModel = (site: Site): SoftwareModel => {
   let all: Galera[] = [];
   /** The cluster of the data that a machine has; none when its server was stopped for good. */
   let data: Record<string, string> = {};
+  let certified: Record<string, Certified> = {};
 
   const settle = () => {
     for (const galera of all) settleGalera(site, galera);
@@ -68,6 +70,7 @@ export const galeraModel = (site: Site): SoftwareModel => {
     const { Path: path = '' } = run.software.settings;
     return retryBoot(site, run, JOIN_LIMIT_MS, async () => {
       const id = await site.parameters(run.machine).get(`${path}/cluster`);
+      certified[run.machine.id] ??= await certify(site, run, id === undefined);
       const galera = byId(id);
       if (id === undefined) await found(run.machine, path);
       else if (galera !== undefined) await join(run, galera);
@@ -97,13 +100,14 @@ export const galeraModel = (site: Site): SoftwareModel => {
       ? galera.members
       : galera.members.filter(({ instance }) => site.isReachable(instance));
     const feeds = galera.copy?.donor === machine.id;
-    return said([
+    const listed = said([
       `cluster ${galera.id}`,
       `status ${primary ? 'Primary' : 'non-Primary'}`,
       `state ${primary ? (feeds ? 'Donor/Desynced' : 'Synced') : 'Initialized'}`,
       `ready ${primary ? 'ON' : 'OFF'}`,
       ...seen.map(({ address }) => `member - ${address}`),
     ]);
+    return { ...listed, stderr: warningOf(certified[machine.id]?.caEndsAt, site.clock.now()) };
   };
 
   /** Its server says goodbye and stops: the others need fewer for a majority then. */
@@ -170,9 +174,13 @@ export const galeraModel = (site: Site): SoftwareModel => {
       settle();
       return all.map((galera) => galeraTruth(site, galera));
     },
-    snapshot: () => ({ all, data }),
+    snapshot: () => ({ all, data, certified }),
     restore: (state) => {
-      ({ all, data } = state as { all: Galera[]; data: Record<string, string> });
+      ({
+        all,
+        data,
+        certified = {},
+      } = state as { all: Galera[]; data: typeof data; certified?: typeof certified });
       // Whoever copied begins again.
       for (const galera of all) delete galera.copy;
     },

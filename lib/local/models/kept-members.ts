@@ -1,3 +1,4 @@
+import { certify } from './certificates.js';
 import { volumeUnder } from './disks.js';
 import { decides, type Ensemble, type Ensembles } from './ensembles.js';
 import { majorityOf } from './leadership.js';
@@ -33,6 +34,7 @@ export const comeBack = async (
     if (disk === undefined) return 'done';
     const parameters = site.parameters(machine);
     const founded = await parameters.get(`${path}/cluster`);
+    world.setUp(machine.id, { ...disk, ...(await certify(site, run, founded === undefined)) });
     const home = world.homeOf(machine.id);
     const isListed = home?.members.some(({ name }) => name === disk.name);
     if (home !== undefined && founded === undefined && isListed) {

@@ -1,3 +1,4 @@
+import { certify, warningOf } from './certificates.js';
 import { decides, type Ensemble, ensembles, leads, type Member } from './ensembles.js';
 import { comeBack, stopsMember } from './kept-members.js';
 import { type ElectionTimes, majorityOf } from './leadership.js';
@@ -31,13 +32,14 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     const own = [...claims].find(([, address]) => address === machine.address)?.[0];
     if (own !== undefined) return own;
     const place = String(addresses.indexOf(machine.address) + 1);
-    const highest = Math.max(addresses.length, ...[...claims.keys()].map(Number));
+    const highest = Math.max(addresses.length, ...[...claims.keys()].map(Number).filter(Number.isInteger));
     const name = place === '0' || claims.has(place) ? String(highest + 1) : place;
     if (!(await parameters.create(`${path}/ids/${name}`, machine.address))) throw new Error('id taken');
     return name;
   };
 
-  const found = async (machine: Machine, path: string, name: string): Promise<void> => {
+  const found = async (run: Boot, path: string, name: string): Promise<void> => {
+    const { machine } = run;
     const parameters = site.parameters(machine);
     const isFirst =
       (await parameters.create(`${path}/first`, machine.id)) ||
@@ -47,7 +49,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       await parameters.put(`${path}/manager-token`, site.random.id());
     const id = world.diskOf(machine.id)?.ensemble ?? site.random.id().slice(0, 8);
     if (world.byId(id) === undefined) {
-      world.setUp(machine.id, { ensemble: id, name, done: false });
+      world.setUp(machine.id, { ensemble: id, name, done: false, ...(await certify(site, run, true)) });
       world.found(path, id, { name, instance: machine.id, address: machine.address });
     }
     await parameters.create(`${path}/cluster`, id);
@@ -55,7 +57,8 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
   };
 
   /** One step: a predecessor out, the server started, the server added. @throws to be tried again. */
-  const join = async ({ machine, isUnderWay }: Boot, ensemble: Ensemble, name: string): Promise<void> => {
+  const join = async (run: Boot, ensemble: Ensemble, name: string): Promise<void> => {
+    const { machine, isUnderWay } = run;
     const isOwn = (member: Member) => member.name === name || member.address === machine.address;
     const listed = ensemble.members.find(isOwn);
     if (listed?.instance === machine.id && listed.votes) return;
@@ -66,7 +69,12 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     }
     if (world.diskOf(machine.id) === undefined) {
       if (!decides(ensemble)) throw new Error('no server serves');
-      world.setUp(machine.id, { ensemble: ensemble.id, name, done: false });
+      world.setUp(machine.id, {
+        ensemble: ensemble.id,
+        name,
+        done: false,
+        ...(await certify(site, run, false)),
+      });
       await site.clock.sleep(TIMES.startMs + TIMES.catchUpMs + site.joinDelayMs());
     }
     await site.clock.sleep(TIMES.reconfigureMs);
@@ -94,7 +102,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       const id = await parameters.get(`${path}/cluster`);
       const isFounder = id !== undefined && world.diskOf(machine.id)?.ensemble === id;
       const ensemble = world.byId(id);
-      if (id === undefined) await found(machine, path, name);
+      if (id === undefined) await found(run, path, name);
       else if (ensemble !== undefined) await join(run, ensemble, name);
       else if (!isFounder) return 'again';
       await parameters.put(`${path}/managers/${machine.id}`, machine.address);
@@ -119,7 +127,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     if (server === undefined) return refused(CANNOT_SAY, 'not set up as a member of this ensemble yet');
     const { disk, ensemble, serves, mode } = server;
     const shown = site.isUp(machine.id) ? 'none' : 'down';
-    return said([
+    const listed = said([
       `mode ${serves ? mode : shown}`,
       `self ${disk.name}`,
       ...(serves
@@ -128,6 +136,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
           )
         : []),
     ]);
+    return { ...listed, stderr: warningOf(disk.caEndsAt, site.clock.now()) };
   };
 
   const serving = ({ members }: Ensemble, without: Member): readonly [number, number] => {

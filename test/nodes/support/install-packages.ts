@@ -25,6 +25,7 @@ const PACKAGES: Packages = {
   rsync: '/usr/bin/rsync',
   runc: '/usr/sbin/runc',
   shellcheck: '/usr/bin/shellcheck',
+  stunnel4: '/usr/bin/stunnel',
   tini: '/usr/bin/tini',
   zookeeper: '/usr/share/java/zookeeper.jar',
   zsh: '/bin/zsh',

@@ -1,0 +1,48 @@
+# An encrypted Galera cluster.
+Owner=mysql
+
+# certify_peer: Galera takes whoever its CA has signed for a member, and hands it all data. So members show each other a second
+# certificate, by a CA with the same key and another name, which has signed no client's.
+certify_peer() {
+  lasts "$Tls/peer.crt" 60 && return
+  pem ca.key || return
+  if [ ! -e "$Tls/members.crt" ]; then
+    request -x509 -key ca.key -days 10950 -subj '/CN=CA of members' -out ca.crt && install -m 644 ca.crt "$Tls/members.crt" || return
+  fi
+  cp "$Tls/members.crt" ca.crt && sign_own peer && keep peer.crt members.crt
+}
+
+# Both sides of a copy have to agree on whether it is encrypted, and who joins tells the donor only the name of a script. So the
+# encrypted copy has a name of its own, and reads the options under [sst.tls].
+prepare_encryption() {
+  encryption allowed || return 0
+  command -v stunnel >/dev/null || packages stunnel4 || packages stunnel || return
+  printf '#!/bin/sh\nexec wsrep_sst_rsync --defaults-group-suffix .tls "$@"\n' | install /dev/stdin /usr/bin/wsrep_sst_rsync_tls
+  privately certify_peer && cp "$Tls/own.crt" "$Tls/served.crt"
+}
+
+# encryption_lines: of the server's options. With `socket.dynamic` (Galera 26.4.8), members fall back to the clear.
+encryption_lines() {
+  local dynamic=';socket.dynamic=true'
+  encryption allowed || return 0
+  ! encryption preferred || echo 'wsrep_sst_method = rsync_tls'
+  ! encryption required || { dynamic=''; echo 'require_secure_transport = ON'; }
+  cat <<CNF
+ssl_ca = $Tls/ca.crt
+ssl_cert = $Tls/own.crt
+ssl_key = $Tls/own.key
+wsrep_provider_options = "socket.ssl=yes;socket.ssl_ca=$Tls/members.crt;socket.ssl_cert=$Tls/peer.crt;socket.ssl_key=$Tls/own.key$dynamic"
+[sst]
+ssl_mode = DISABLED
+[sst.tls]
+ssl_mode = VERIFY_CA
+tca = $Tls/members.crt
+tcert = $Tls/peer.crt
+tkey = $Tls/own.key
+CNF
+}
+
+take_renewed() {
+  cmp -s "$Tls/own.crt" "$Tls/served.crt" && lasts "$Tls/peer.crt" 60 && return
+  privately certify_peer && sql "FLUSH LOCAL SSL; SET GLOBAL wsrep_provider_options = 'socket.ssl_reload=1'" && cp "$Tls/own.crt" "$Tls/served.crt"
+}

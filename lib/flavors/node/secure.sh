@@ -1,0 +1,55 @@
+# At which step of encryption a member is, and that its certificates stay valid; needs certify.sh. `ids/encryption` has the step of the
+# member that booted last, and is written before `cluster`: a cluster without it speaks in the clear.
+
+# secure: once for each machine, before its server starts.
+secure() {
+  [ ! -e "$Tls/ready" ] || return 0
+  install -d -m 755 "${Tls%/*}" "$Tls" && privately take_step && touch "$Tls/ready"
+}
+
+# take_step: to Encryption, if the others understand that. Else the control plane knows less than the cluster, as after the loss of its
+# table, and this member does as the others do.
+take_step() {
+  local steps='none allowed preferred required' last=none told step one
+  lookup "$Path/cluster" >/dev/null
+  case $? in 0) ;; 3) last=$Encryption ;; *) return 1 ;; esac
+  told=$(lookup "$Path/ids/encryption")
+  case $? in 0) last=$told ;; 3) told=none ;; *) return 1 ;; esac
+  case $steps in *"$last $Encryption"* | *"$Encryption $last"*) step=$Encryption ;; *) step=$last ;; esac
+  [ "$step" = "$Encryption" ] || say "its cluster's encryption is $step, not $Encryption"
+  [ "$step" = none ] || trust || return
+  [ "$step" = "$told" ] || put_parameter "$Path/ids/encryption" "$step" String || return
+  for one in ${steps%"$step"*} "$step"; do touch "$Tls/$one"; done
+}
+
+# renew_for_ever: twice a day; each ten minutes while it fails. The flavor's `take_renewed` has its server use what is new.
+renew_for_ever() {
+  local next=0
+  until [ -e "$Tls/ready" ]; do sleep 1; done
+  while encryption allowed; do
+    if [ "$SECONDS" -ge "$next" ]; then
+      next=$((SECONDS + 43200))
+      privately certify_all || { say 'cannot renew certificates'; next=$((SECONDS + 600)); }
+    fi
+    sleep 60
+    take_renewed
+  done
+}
+
+# keep_renewing SETTING...: for as long as the machine lives. `take_renewed` needs these settings.
+keep_renewing() {
+  local program=/usr/local/lib/holdfast/certificates
+  mkdir -p "${program%/*}"
+  {
+    echo '#!/bin/bash'
+    declare -p Path Address Owner Tls SecretsKey AWS_ENDPOINT_URL_SSM AWS_ENDPOINT_URL "$@" 2>/dev/null
+    declare -f
+    echo '"${@:-renew_for_ever}"'
+  } >"$program.new" && chmod 700 "$program.new" && mv "$program.new" "$program" || return
+  if [ -d /run/systemd/system ]; then
+    printf '[Unit]\nAfter=network-online.target\nWants=network-online.target\n[Service]\nExecStart=%s\nRestart=on-failure\nRestartSec=60\n[Install]\nWantedBy=multi-user.target\n' "$program" >/etc/systemd/system/holdfast-certificates.service
+    systemctl daemon-reload && systemctl enable --now -q holdfast-certificates
+  else
+    setsid flock -n /run/holdfast-certificates.lock "$program" </dev/null >>/var/log/holdfast.log 2>&1 &
+  fi
+}

@@ -1,0 +1,32 @@
+# An encrypted ensemble. The steps are those of ZooKeeper's Administrator's Guide, "Upgrading existing non-TLS cluster with no downtime".
+# Servers take only certificates that name the address that a connection comes from, so a client's opens port 2281 alone.
+Owner=zookeeper
+
+# encryption_lines: of zoo.cfg.
+encryption_lines() {
+  encryption allowed || return 0
+  printf '%s\n' serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory secureClientPort=2281 \
+    ssl.{,quorum.}{keyStore.location="$Tls/served.pem",trustStore.location="$Tls/ca.crt",trustStore.type=PEM}
+  ! encryption preferred || echo sslQuorum=true
+  encryption required || echo portUnification=true
+}
+
+# serve_own: from its next start on, the server shows the certificate of today.
+serve_own() {
+  encryption allowed || return 0
+  cat "$Tls/own.key" "$Tls/own.crt" | install -m 600 -o "$Owner" /dev/stdin "$Tls/served.pem" && cp "$Tls/own.crt" "$Tls/served.crt"
+}
+
+# is_turn SECONDS: to be away at this time of the clock, while all serve. Each has 90 seconds to begin, and 150 more to come back.
+is_turn() {
+  local list address
+  list=$(servers 127.0.0.1 | awk '$3 == "participant" { print $2 }' | sort)
+  [ -n "$list" ] && [ "$(($1 % 240))" -lt 90 ] || return
+  [ "$(sed -n "$(($1 / 240 % $(grep -c . <<<"$list") + 1))p" <<<"$list")" = "$Address" ] || return
+  for address in $list; do serves "$address" || return; done
+}
+
+# take_renewed [SECONDS]: ZooKeeper 3.8.0 reads the certificate for clients only when it starts. What supervises it starts it again.
+take_renewed() {
+  ! cmp -s "$Tls/own.crt" "$Tls/served.crt" && is_turn "${1:-$(date +%s)}" && serve_own && kill "$(server_pid)"
+}
