@@ -9,6 +9,7 @@ import type { InstanceId } from '../core/ids.js';
  * - `manager-token`, `worker-token`: SecureStrings that nodes join with;
  * - `ids/ca.key`, `ids/client.key`: SecureStrings; `ids/ca.crt`, `ids/client.crt`: the certificates to them, where it is encrypted;
  * - `ids/encryption`: the step of encryption of the member that booted last;
+ * - `ids/<address>`: how far the data of a Galera member goes that waits for the others;
  * - `managers/<instance id>`: SecureStrings with the addresses of nodes that can speak for all.
  */
 export interface ClusterParameters {

@@ -12,4 +12,4 @@ is_synced || { say 'is not in sync with its cluster'; exit 66; }
 cluster=$(lookup "$Path/cluster") || { say "cannot read $Path/cluster"; exit 66; }
 # Whoever has founded a new cluster after a loss still has the backup of the old one as the newest.
 [ "$(tables)" != 0 ] || { say 'the cluster holds no table yet'; exit 66; }
-back_up "$cluster.tar.gz" /var/lib/holdfast-saving copy
+back_up "$cluster.tar.gz" "$Scratch-saving" copy

@@ -20,6 +20,7 @@ configure() {
   [ -n "$provider" ] || give_up "no Galera library"
   cat >"$file" <<CNF
 [mysqld]
+datadir = $Data
 bind_address = 0.0.0.0
 binlog_format = ROW
 default_storage_engine = InnoDB
@@ -62,13 +63,31 @@ settled() {
 
 # published: everybody can know which cluster there is, ours or one that was there before.
 published() {
-  create_parameter "$Path/cluster" "$Own" || Theirs=$(lookup "$Path/cluster")
+  create_parameter "$Path/cluster" "$Own" || is_named
 }
 
+is_named() { Theirs=$(lookup "$Path/cluster"); }
+
 join() {
+  retry 600 is_named && belong "$Theirs" || give_up "cannot read $Path/cluster"
   start
   retry 900 is_synced || give_up "has not joined within 15 minutes"
-  [ "$(status wsrep_cluster_state_uuid)" = "$(lookup "$Path/cluster")" ] || say "has joined another cluster than $Path/cluster"
+  [ "$(status wsrep_cluster_state_uuid)" = "${Theirs:0:36}" ] || say "has joined another cluster than $Path/cluster"
+}
+
+# begin: without data.
+begin() {
+  retry 600 withdraw || give_up "cannot write to $Path/ids"
+  retry 900 settled || give_up "the cluster's founder was not heard of within 15 minutes"
+  [ "$How" != 3 ] || { join; return; }
+  found || give_up "cannot found a cluster"
+  Own=$(status wsrep_cluster_state_uuid)
+  retry 600 published || give_up "cannot publish the cluster"
+  [ "${Theirs:-$Own}" != "$Own" ] || { belong "$Own"; return; }
+  say "another cluster was founded meanwhile: joining it"
+  stop
+  rm -f "$Data/grastate.dat" "$Data/gvwstate.dat"
+  join
 }
 
 is_synced && exit 0
@@ -77,23 +96,11 @@ needs_curl
 # Its packages of MariaDB come without Galera (release notes of Amazon Linux 2023, all of mariadb105).
 installed || ! grep -qs '^ID="\?amzn' /etc/os-release || lacks 'MariaDB with Galera, and Amazon Linux has no package of it: use Ubuntu, Debian or an image that has both'
 installed || retry 300 install_mariadb || give_up "MariaDB cannot be installed"
-[ -d "$Data/mysql" ] || mariadb-install-db --user=mysql --datadir="$Data" --auth-root-authentication-method=socket >/dev/null || give_up "no data directory"
+take_disk || give_up "the disk of $Folder is not mounted"
+make_data || give_up "no data directory"
 retry 900 secure || give_up "has no certificate: the CA under $Path/ids cannot be read or written, or signs nothing"
 retry 300 prepare_encryption || give_up "cannot encrypt: stunnel cannot be installed, or $Path/ids/ca.key cannot be read"
 keep_renewing Data
 configure
-retry 900 settled || give_up "the cluster's founder was not heard of within 15 minutes"
-if [ "$How" = 3 ]; then
-  join
-else
-  found || give_up "cannot found a cluster"
-  Own=$(status wsrep_cluster_state_uuid)
-  retry 600 published || give_up "cannot publish the cluster"
-  [ "${Theirs:-$Own}" = "$Own" ] || {
-    say "another cluster was founded meanwhile: joining it"
-    stop
-    rm -f "$Data/grastate.dat" "$Data/gvwstate.dat"
-    join
-  }
-fi
+if [ -n "$Kept" ] && [ -s "$Belongs" ]; then come_back; else begin; fi
 say "is a member of $(status wsrep_cluster_size)"

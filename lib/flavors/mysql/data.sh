@@ -3,3 +3,7 @@ OWN="NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')"
 
 # tables: how many.
 tables() { sql "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema $OWN"; }
+
+# Where there is room for a copy of it.
+Scratch=/var/lib/holdfast
+[ "$Data" != "$OnVolume" ] || Scratch=$Folder/galera.scratch

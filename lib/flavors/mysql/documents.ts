@@ -1,6 +1,14 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 import { BACKUP_PARAMETERS, FROM, RESTORING, SAVING } from '../node/backup.js';
-import { CERTIFY, ENSEMBLE, nodeScript, PATH_PATTERN, SECURE, withoutComments } from '../node/boot-script.js';
+import {
+  CERTIFY,
+  ENSEMBLE,
+  KEPT,
+  nodeScript,
+  PATH_PATTERN,
+  SECURE,
+  withoutComments,
+} from '../node/boot-script.js';
 import { shellFile } from '../shell-file.js';
 
 const GALERA = ENSEMBLE + shellFile(import.meta.url, './galera.sh');
@@ -18,6 +26,8 @@ export const BOOT: readonly string[] = [
   CERTIFY,
   SECURE,
   shellFile(import.meta.url, './encrypt.sh'),
+  KEPT,
+  shellFile(import.meta.url, './return.sh'),
   shellFile(import.meta.url, './boot.sh'),
 ].map(withoutComments);
 

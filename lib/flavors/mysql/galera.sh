@@ -1,6 +1,11 @@
 # What the boot script and the documents of mysql share. Root logs in through the server's socket: there is no password.
 
-Data=/var/lib/mysql
+# On a volume the data has a folder of its own, since a copy from another member removes all else that is beside it. No database has
+# such a name. $Belongs names the cluster whose history it is a part of; $Waits says why the server is not started.
+Folder=/var/lib/mysql
+OnVolume=$Folder/galera.data Belongs=$Folder/galera.cluster Waits=/run/holdfast-mysql.waits
+Data=$Folder
+[ ! -d "$OnVolume" ] || Data=$OnVolume
 
 sql() { timeout 10 mariadb -u root -N -B -e "$1" 2>/dev/null; }
 
@@ -34,7 +39,7 @@ start() {
       mariadbd --user=mysql $new $position && exit
       new=
       sleep 2
-    done' holdfast-mariadb "${1:-}" </dev/null >>/var/log/holdfast-mariadb.log 2>&1 &
+    done' holdfast-mariadb "${1:-}" </dev/null >>/var/log/holdfast-mariadb.log 2>&1 7>&- &
 }
 
 # stop: it says goodbye to the others, which then need fewer for a majority.
@@ -53,6 +58,16 @@ is_down() { ! pgrep -x mariadbd >/dev/null; }
 # found: a cluster that begins with this member's data.
 found() {
   [ ! -e "$Data/grastate.dat" ] || sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$Data/grastate.dat"
+  rm -f "$Data/gvwstate.dat"
   start --wsrep-new-cluster
   retry 180 is_synced
 }
+
+# undisturbed COMMAND...: nobody else starts or stops the server meanwhile.
+undisturbed() { { flock 7 && "$@"; } 7>/run/holdfast-mysql.lock; }
+
+# belong CLUSTER
+belong() { [ "$Data" != "$OnVolume" ] || { echo "$1" >"$Belongs" && sync "$Belongs"; }; }
+
+# withdraw: before the server starts, what this member has told of its data is taken back; see return.sh.
+withdraw() { [ "$Data" != "$OnVolume" ] || { put_parameter "$Path/ids/$Address" - String && rm -f "$Waits"; }; }

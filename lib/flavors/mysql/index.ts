@@ -40,7 +40,7 @@ const allocationIssues = (allocation: FlavorContext['allocation']): readonly Iss
 
 /**
  * Members of a MariaDB Galera cluster, pets by address. Who claims it first founds it, and the others copy a member's
- * data (rsync over the private network). Healthy is who is in the primary component, in sync, and ready; feeding a
+ * data (rsync), or come back with their disks. Healthy is who is in the primary component, in sync, and ready; feeding a
  * joining member is no illness. Galera forgets its dead by itself.
  */
 export const mysql: Flavor = {
@@ -88,6 +88,10 @@ export const mysql: Flavor = {
   ...backups(command, SAVE, RESTORE),
 
   encrypts: () => true,
+
+  keepsVolumes: () => true,
+
+  dataFolder: () => '/var/lib/mysql',
 
   quorum: (_properties, allocation) => ({ majorityOf: declaredSize(allocation) }),
 

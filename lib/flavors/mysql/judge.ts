@@ -2,7 +2,7 @@ import type { ClusterView } from '../../core/cluster.js';
 import type { InstanceId } from '../../core/ids.js';
 import type { HealthReport } from '../../core/instance.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
-import { CANNOT_SAY } from '../node/boot-script.js';
+import { CANNOT_SAY, QUORUM_LOST } from '../node/boot-script.js';
 import { type Said, type Sight, said } from './answer.js';
 
 const healthy = (reason: string): HealthReport => ({ health: 'healthy', reason });
@@ -81,6 +81,8 @@ export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
   }
   const reason = trouble(all);
   if (reason !== undefined) return { kind: divided ? 'unreadable' : 'lost', reason };
+  const waiting = [...outputs].find(([, { exitCode }]) => exitCode === QUORUM_LOST);
+  if (waiting !== undefined) return { kind: 'lost', reason: `${waiting[0]}: ${words(waiting[1])}` };
   const unfounded = [...outputs.values()].some(
     ({ exitCode, stdout }) => exitCode === CANNOT_SAY && stdout.trim() === 'cluster none',
   );

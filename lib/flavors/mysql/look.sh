@@ -5,9 +5,11 @@
 #   ready <ON|OFF>
 #   member <uuid or -> <address>, one line each
 #   end <number of lines before>
-# Exit 66: the server does not answer; `cluster none` before it when no cluster is founded yet.
+# Exit 66: the server does not answer; `cluster none` before it when no cluster is founded yet. Exit 67: it has data, and
+# finds nobody who serves.
 tell_ends
 values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
+  [ ! -s "$Waits" ] || { say "$(cat "$Waits")"; exit 67; }
   lookup "$Path/cluster" >/dev/null
   [ $? != 3 ] || echo 'cluster none'
   if pgrep -x mariadbd >/dev/null; then say "mariadbd runs, but does not answer yet"; else say "$(lack || echo 'mariadbd does not run')"; fi

@@ -1,19 +1,33 @@
 # Makes a cluster of this member's data, after all others were lost. Members that join get a copy of it.
-Id=$(metadata instance-id) || {
+{ Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || {
   say "the metadata service does not answer"
   exit 66
 }
-# With others in reach it comes back by itself.
-if ! retry 20 is_primary; then
+
+# name UUID: the cluster gets another name, so that nobody goes on with a disk that has writes which this member never saw.
+name() {
+  Cluster=$1-$(date +%s)
+  put_parameter "$Path/cluster" "$Cluster" String && belong "$Cluster"
+}
+
+go_on_alone() {
+  is_primary && return
+  name "${Cluster:0:36}" && withdraw || return
   if sql 'SELECT 1' >/dev/null; then
     sql "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'"
   else
     stop
     found
   fi
-fi
+}
+
+Cluster=$(lookup "$Path/cluster")
+[ $? != 1 ] || { say "cannot read $Path/cluster"; exit 66; }
+# With others in reach it comes back by itself.
+retry 20 is_primary || undisturbed go_on_alone
 retry 60 is_synced || {
   say "cannot make a cluster of this member"
   exit 1
 }
-put_parameter "$Path/cluster" "$(status wsrep_cluster_state_uuid)" String && put_parameter "$Path/first" "$Id" String
+own=$(status wsrep_cluster_state_uuid)
+{ [ "$own" = "${Cluster:0:36}" ] || undisturbed name "$own"; } && put_parameter "$Path/first" "$Id" String

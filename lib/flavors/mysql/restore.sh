@@ -1,6 +1,6 @@
 # Loads a backup, From, into the cluster, where that has no table: a server beside this member has the backup's data, and what it
 # has is written through this member to all.
-beside=/var/lib/holdfast-restoring/socket
+beside=$Scratch-restoring/socket
 
 end_beside() {
   [ -z "${server:-}" ] || { kill "$server" && wait "$server"; } 2>/dev/null

@@ -1,4 +1,5 @@
 import { type Certified, certify, warningOf } from './certificates.js';
+import { volumeUnder } from './disks.js';
 import { GALERA_TIMES, type Galera, galeraTruth, isPrimary, settleGalera } from './galera-state.js';
 import {
   type AnswerDocument,
@@ -6,6 +7,7 @@ import {
   CANNOT_SAY,
   DONE,
   type Machine,
+  QUORUM_LOST,
   QUORUM_REFUSED,
   refused,
   retryBoot,
@@ -15,6 +17,9 @@ import {
 } from './machine.js';
 
 const JOIN_LIMIT_MS = 900_000;
+/** With its data it tries for ever. */
+const RETURN_LIMIT_MS = 24 * 3_600_000;
+const DATA_FOLDER = '/var/lib/mysql';
 
 /** MariaDB with Galera: a primary component that goes on while most of the last one are together, and forgets the others by itself. */
 export const galeraModel = (site: Site): SoftwareModel => {
@@ -22,6 +27,10 @@ export const galeraModel = (site: Site): SoftwareModel => {
   /** The cluster of the data that a machine has; none when its server was stopped for good. */
   let data: Record<string, string> = {};
   let certified: Record<string, Certified> = {};
+  /** The cluster of the data on each volume. */
+  let volumes: Record<string, string> = {};
+  /** Machines that have data of a cluster that does not serve, by their address. */
+  const waiting = new Map<string, { readonly instance: string; readonly galera: Galera }>();
 
   const settle = () => {
     for (const galera of all) settleGalera(site, galera);
@@ -66,15 +75,45 @@ export const galeraModel = (site: Site): SoftwareModel => {
     site.changed();
   };
 
+  /** A cluster that has no primary component goes on when all of its last one are there again. */
+  const waitForOthers = ({ id, address }: Machine, galera: Galera): void => {
+    waiting.set(address, { instance: id, galera });
+    const members = galera.members.map((member) => ({
+      address: member.address,
+      instance: waiting.get(member.address)?.instance ?? member.instance,
+    }));
+    if (!members.every(({ instance }) => site.isReachable(instance))) throw new Error('waits for the others');
+    galera.members = members;
+    for (const { instance } of members) data[instance] = galera.id;
+  };
+
+  const waitsFor = ({ id, address }: Machine): Galera | undefined => {
+    const one = waiting.get(address);
+    return one?.instance === id ? one.galera : undefined;
+  };
+
   const boot = (run: Boot): Promise<void> => {
+    const { machine } = run;
     const { Path: path = '' } = run.software.settings;
-    return retryBoot(site, run, JOIN_LIMIT_MS, async () => {
-      const id = await site.parameters(run.machine).get(`${path}/cluster`);
-      certified[run.machine.id] ??= await certify(site, run, id === undefined);
+    const volume = volumeUnder(machine.disks, DATA_FOLDER);
+    const kept = volume === undefined ? undefined : volumes[volume];
+    return retryBoot(site, run, kept === undefined ? JOIN_LIMIT_MS : RETURN_LIMIT_MS, async () => {
+      const parameters = site.parameters(machine);
+      const id = await parameters.get(`${path}/cluster`);
+      certified[machine.id] ??= await certify(site, run, id === undefined);
       const galera = byId(id);
-      if (id === undefined) await found(run.machine, path);
-      else if (galera !== undefined) await join(run, galera);
-      else return 'again';
+      if (galera !== undefined) {
+        if (id === kept && !isPrimary(site, galera)) waitForOthers(machine, galera);
+        await join(run, galera);
+      } else if (id === undefined && kept === undefined) await found(machine, path);
+      else {
+        if (kept !== undefined) await parameters.create(`${path}/cluster`, kept);
+        return 'again';
+      }
+      waiting.delete(machine.address);
+      const own = data[machine.id];
+      if (volume !== undefined && own !== undefined) volumes[volume] = own;
+      site.changed();
       return 'done';
     });
   };
@@ -90,6 +129,8 @@ export const galeraModel = (site: Site): SoftwareModel => {
   const look: AnswerDocument = async (machine, { Path = '' }) => {
     const galera = byId(data[machine.id]);
     if (galera === undefined || !site.isUp(machine.id)) {
+      if (waitsFor(machine))
+        return refused(QUORUM_LOST, 'no member serves; it waits for the data of the others');
       const founded = await site.parameters(machine).get(`${Path}/cluster`);
       const silent = refused(CANNOT_SAY, 'mariadbd does not run');
       return founded === undefined ? { ...silent, stdout: 'cluster none\n' } : silent;
@@ -128,12 +169,13 @@ export const galeraModel = (site: Site): SoftwareModel => {
   };
 
   const recover: AnswerDocument = async (machine, { Path = '' }) => {
-    const galera = byId(data[machine.id]);
+    const galera = byId(data[machine.id]) ?? waitsFor(machine);
     if (galera === undefined || !site.isUp(machine.id))
       return refused(1, 'cannot make a cluster of this member');
     if (!isPrimary(site, galera)) {
       await site.clock.sleep(GALERA_TIMES.bootstrapAgainMs);
-      galera.members = galera.members.filter(({ instance }) => instance === machine.id);
+      galera.members = [{ instance: machine.id, address: machine.address }];
+      data[machine.id] = galera.id;
       site.changed();
     }
     const parameters = site.parameters(machine);
@@ -174,13 +216,19 @@ export const galeraModel = (site: Site): SoftwareModel => {
       settle();
       return all.map((galera) => galeraTruth(site, galera));
     },
-    snapshot: () => ({ all, data, certified }),
+    snapshot: () => ({ all, data, certified, volumes }),
     restore: (state) => {
       ({
         all,
         data,
         certified = {},
-      } = state as { all: Galera[]; data: typeof data; certified?: typeof certified });
+        volumes = {},
+      } = state as {
+        all: Galera[];
+        data: typeof data;
+        certified?: typeof certified;
+        volumes?: typeof volumes;
+      });
       // Whoever copied begins again.
       for (const galera of all) delete galera.copy;
     },

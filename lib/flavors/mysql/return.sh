@@ -1,0 +1,89 @@
+# A member whose disk outlives its machine. It asks the others for what it has missed. When nobody serves, each tells in `ids/<address>` how
+# far its data goes, and once all have, the one that is furthest begins (Galera's documentation, "Restarting the Cluster"). That stands
+# only while its server does not run, so it is never out of date.
+
+make_data() { [ -d "$Data/mysql" ] || mariadb-install-db --user=mysql --datadir="$Data" --auth-root-authentication-method=socket --skip-test-db --wsrep-on=OFF >/dev/null; }
+
+# take_disk: where there is one.
+take_disk() {
+  has_disk "$Folder" || return
+  [ -n "$Kept" ] || return 0
+  Data=$OnVolume
+  [ -s "$Belongs" ] || set_aside "$Data" || return
+  # Another image may have another number for its user.
+  mkdir -p "$Data" && chown -R mysql: "$Data"
+}
+
+# others_answer: to be refused is an answer, too. A server that waits for a cluster gives none.
+others_answer() {
+  local peer
+  for peer in ${Peers//,/ }; do
+    [ "$peer" = "$Address" ] || ! timeout 10 mariadb-admin --no-defaults --connect-timeout=3 -h "$peer" ping || return 0
+  done >/dev/null 2>&1
+  return 1
+}
+
+# last_write CLUSTER: the number of the last one in its data; fails when that is not whole, or of another cluster.
+last_write() {
+  local at
+  grep -qs "^uuid: *${1:0:36}" "$Data/grastate.dat" || return
+  at=$(sed -n 's/^seqno: *\([0-9]\+\)$/\1/p' "$Data/grastate.dat")
+  # After a crash only InnoDB knows.
+  [ -n "$at" ] || at=$(galera_recovery 2>/dev/null | sed -n "s/.*=${1:0:36}:\([0-9]\+\).*/\1/p")
+  [ -n "$at" ] && echo "$at"
+}
+
+waits() {
+  [ "$(cat "$Waits" 2>/dev/null)" = "$*" ] || say "$*"
+  echo "$*" >"$Waits"
+  return 1
+}
+
+# is_furthest CLUSTER: all have told, and nobody has more. Of equals it is the lowest address.
+is_furthest() {
+  local peer told all='' at
+  if [ -z "$Told" ]; then
+    at=$(last_write "$1") || waits 'no member serves, and its own data is not whole' || return
+    put_parameter "$Path/ids/$Address" "$1 $at" String && Told=$at || return
+  fi
+  for peer in ${Peers//,/ }; do
+    told=$(lookup "$Path/ids/$peer")
+    [ "${told% *}" = "$1" ] || waits "no member serves; its data goes up to write $Told, and it waits for that of $peer" || return
+    all+="${told#* } $peer"$'\n'
+  done
+  [ "$(LC_ALL=C sort -k 1,1nr -k 2 <<<"${all%$'\n'}" | head -n 1)" = "$Told $Address" ]
+}
+
+pause() { [ -z "$Started" ] || { stop && Started=''; }; }
+
+# is_back: one try. After a recovery the cluster has another name: this data may have writes that the survivor never saw.
+is_back() {
+  local cluster synced=''
+  ! is_synced || synced=yes
+  cluster=$(lookup "$Path/cluster")
+  case $? in
+    0) ;;
+    # A group that was destroyed took its parameters along, and not its disks.
+    3) create_parameter "$Path/first" "$Id"; create_parameter "$Path/cluster" "$(cat "$Belongs")"; return 1 ;;
+    *) return 1 ;;
+  esac
+  if [ "$cluster" != "$(cat "$Belongs")" ]; then
+    pause || return
+    others_answer || waits 'no member serves, and its data is from before a recovery' || return
+    set_aside "$Data" && install -d -o mysql -g mysql "$Data" && make_data && belong "$cluster"
+  elif [ -n "$synced" ]; then
+    return 0
+  elif sql 'SELECT 1' >/dev/null; then
+    :
+  elif others_answer; then
+    [ -n "$Started" ] || { Told='' && withdraw && Started=yes && start; }
+  else
+    pause && is_down && is_furthest "$cluster" && Told='' && withdraw && say 'has the newest data, and begins' && Started=yes && found
+  fi
+  return 1
+}
+
+come_back() {
+  local Started='' Told=''
+  until undisturbed is_back; do sleep 3; done
+}
