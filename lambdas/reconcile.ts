@@ -1,5 +1,6 @@
 import { recoverNow, rotateNow } from '../lib/app/api/recover.js';
 import { restoreNow } from '../lib/app/api/restore.js';
+import { retireNow } from '../lib/app/api/retire.js';
 import { destroyNow, provisionNow } from '../lib/app/api/single-instances.js';
 import type { Params } from '../lib/app/api-types.js';
 import { dryRun } from '../lib/app/commit/check-launches.js';
@@ -31,6 +32,8 @@ export const task =
       return recoverNow(runtime, API_PARAMS['Flavor.Recover'].parse(event.recover), invocation);
     if ('restore' in event)
       return restoreNow(runtime, API_PARAMS['Flavor.Restore'].parse(event.restore), invocation);
+    if ('retire' in event)
+      return retireNow(runtime, API_PARAMS['Flavor.Retire'].parse(event.retire), invocation);
     if ('rotate' in event)
       return rotateNow(runtime, API_PARAMS['Flavor.RotateTokens'].parse(event.rotate), invocation);
     if ('step' in event) {

@@ -61,6 +61,7 @@ const ACCESS: Readonly<Record<Method, Access>> = {
   'Flavor.Healthy': 'read',
   'Flavor.Recover': 'destroy',
   'Flavor.Restore': 'destroy',
+  'Flavor.Retire': 'destroy',
   'Flavor.RotateTokens': 'commit',
 };
 

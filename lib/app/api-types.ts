@@ -283,6 +283,11 @@ export interface Api {
     params: { ID: string; From: string; Confirm: string };
     result: { ID: string; Instance: string; Reason: string };
   };
+  /** Takes a member that `Join` names out of the cluster. `Confirm` repeats the group's id. */
+  'Flavor.Retire': {
+    params: { ID: string; Address: string; Confirm: string };
+    result: { ID: string; Address: string };
+  };
   /** Makes new join tokens; the old ones let nobody in. */
   'Flavor.RotateTokens': { params: { ID: string }; result: { ID: string } };
 }

@@ -189,6 +189,7 @@ export const API_PARAMS = {
     }),
     Confirm: id,
   }),
+  'Flavor.Retire': z.strictObject({ ID: id, Address: z.string().min(1).max(64), Confirm: id }),
   'Flavor.RotateTokens': ofGroup,
 } as const;
 

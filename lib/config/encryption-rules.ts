@@ -9,6 +9,7 @@ export const encryptionMistakes = (properties: JsonObject, encrypts: boolean): r
     : [
         {
           path: ['Encryption'],
-          message: 'must be left out with this flavor: it is for etcd, zookeeper and mysql',
+          message:
+            'must be left out with this flavor: it is for etcd, zookeeper, and mysql unless Join is set',
         },
       ];

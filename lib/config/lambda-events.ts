@@ -33,6 +33,7 @@ export const reconcileSchema = z.union([
   z.strictObject({ destroy: z.array(z.string()).min(1) }),
   z.strictObject({ recover: z.unknown() }),
   z.strictObject({ restore: z.unknown() }),
+  z.strictObject({ retire: z.unknown() }),
   z.strictObject({ rotate: z.unknown() }),
 ]);
 

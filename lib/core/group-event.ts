@@ -75,6 +75,7 @@ export const EVENT_NAMES = [
   'cluster.backed-up',
   'cluster.backup-failed',
   'cluster.restored',
+  'cluster.retired',
   'cluster.certificate-ending',
   'cluster.certificate-renewed',
   'upload.committed',

@@ -231,6 +231,10 @@ export interface Flavor {
   tidy?(properties: Json, context: FlavorContext, ghosts: readonly ClusterMember[]): NodeTask | undefined;
   /** Makes a new cluster from one survivor of a lost quorum. Runs on the survivor itself. */
   recover?(properties: Json, context: FlavorContext, survivor: FlavorMember): NodeTask;
+  /** Addresses of the members of a cluster that ran before the group, which joins it; absent: none. */
+  joins?(properties: Json): readonly string[];
+  /** Takes one of those out of the cluster. It checks the quorum, too. `undefined`: a member leaves by being stopped. */
+  retire?(properties: Json, context: FlavorContext, address: string): NodeTask | undefined;
   /** Makes new join tokens; the old ones are worth nothing then. */
   rotate?(properties: Json, context: FlavorContext): NodeTask;
   /**

@@ -269,6 +269,7 @@ const LET_IN = {
   'Volume.Forget': 'rights',
   'Flavor.Recover': 'rights',
   'Flavor.Restore': 'rights',
+  'Flavor.Retire': 'rights',
   'Flavor.RotateTokens': 'rights',
   'Group.DeclareEmergency': 'rights',
 } as const satisfies Partial<Record<Method, 'signatures' | 'rights'>>;

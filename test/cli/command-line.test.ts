@@ -55,6 +55,7 @@ describe('the tree of commands', () => {
       'flavor healthy',
       'flavor recover',
       'flavor restore',
+      'flavor retire',
       'flavor rotate-tokens',
       'volume ls',
       'volume forget',

@@ -12,10 +12,10 @@ const withFlavor = (Flavor: Json, more: object) =>
 const ETCD = { Plugin: 'etcd' };
 const hashOf = (outcome: ReturnType<typeof parse>) => (outcome.ok ? outcome.groups[0]?.spec.configHash : '');
 
-it('is said of a group whose cluster has the choice, also in a combo, and replaces no instance', () => {
+it('is said of a group whose cluster has the choice, also in a combo, and keeps InfraKit’s hash', () => {
   for (const flavor of [ETCD, { Plugin: 'combo', Properties: [{ Plugin: 'vanilla' }, ETCD] }]) {
     const outcome = withFlavor(flavor, { Encryption: 'required' });
-    expect(outcome.ok && outcome.groups[0]?.spec.encrypted).toBe(true);
+    expect(outcome.ok && outcome.groups[0]?.spec.encryption).toBe('required');
     expect(hashOf(outcome)).toBe(hashOf(withFlavor(flavor, {})));
   }
 });

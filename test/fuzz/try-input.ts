@@ -128,6 +128,7 @@ const requestsFor = (spec: (typeof validSpecs)[number]): readonly Json[] => {
     request('Flavor.Healthy', { ID, Instances: ['i-1'] }),
     request('Flavor.Recover', { ID, Instance: 'i-1', Confirm: ID }),
     request('Flavor.Restore', { ID, From: 's3://shop-backups/kv.db', Confirm: ID }),
+    request('Flavor.Retire', { ID, Address: '10.0.1.5', Confirm: ID }),
   ];
 };
 

@@ -1,13 +1,12 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BACKUPS } from '../support/iam/node-policy.js';
 import { pets } from '../support/scenario-specs.js';
+import { fetchCertificate, launchClient, zkCliAt } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
 
 const ADDRESSES = ['10.0.1.20', '10.0.1.21', '10.0.1.22'];
-const CLI =
-  'java -Xmx64m -XX:TieredStopAtLevel=1 -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-nop.jar org.apache.zookeeper.ZooKeeperMain';
 
 const group = pets('zk', ADDRESSES, {
   plugin: 'zookeeper',
@@ -27,8 +26,7 @@ describeOnNodes('the backups of a ZooKeeper ensemble', () => {
 
   const ask = async (...commands: readonly string[]) => {
     const lines = [...commands, 'quit'].join('\\n');
-    const servers = ADDRESSES.map((address) => `${address}:2181`).join(',');
-    const ran = await world.exec(client, `printf '${lines}\\n' | timeout 40 ${CLI} -server ${servers} 2>&1`);
+    const ran = await world.exec(client, `printf '${lines}\\n' | timeout 40 ${zkCliAt(ADDRESSES)}`, 60_000);
     return ran.stdout;
   };
   const newest = async () => (await world.view('zk')).Backup?.Newest;
@@ -36,8 +34,7 @@ describeOnNodes('the backups of a ZooKeeper ensemble', () => {
   beforeAll(async () => {
     world = await startRealWorld();
     world.cloud.createBucket(BACKUPS);
-    client = world.cloud.ec2.others.launchForeign({ tags: {}, userData: '' });
-    await world.until('a client', () => world.cloud.ec2.instance(client)?.state === 'running', 20);
+    client = await launchClient(world, 'zk');
   });
   afterAll(async () => {
     process.stderr.write(`backups of ZooKeeper on real nodes\n  ${seen.join('\n  ')}\n`);
@@ -47,6 +44,7 @@ describeOnNodes('the backups of a ZooKeeper ensemble', () => {
   it('hold what was written, and go into no ensemble that holds anything', async () => {
     await world.commit(group);
     await world.settle('zk', 200);
+    await fetchCertificate(world, client, 'zk');
     await ask('create /last words');
     const now = new Date().toISOString();
     await world.until('a backup', async () => ((await newest())?.At ?? '') > now, 150);

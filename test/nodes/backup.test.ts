@@ -2,8 +2,8 @@ import { ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BACKUPS } from '../support/iam/node-policy.js';
 import { pets } from '../support/scenario-specs.js';
+import { etcdctlAt, fetchCertificate, launchClient } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
-import { etcdctlAt, fetchCertificate, launchClient } from './support/etcd-client.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
 

@@ -1,8 +1,8 @@
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pets } from '../support/scenario-specs.js';
+import { etcdctlAt, fetchCertificate, launchClient } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
-import { etcdctlAt, fetchCertificate, launchClient } from './support/etcd-client.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, STACK, startRealWorld } from './support/real-world.js';
 

@@ -20,6 +20,8 @@ describeOnNodes('a MariaDB Galera cluster', () => {
       run: nodeProfile('shop', 'member'),
       instance: { Tags: tags },
       properties: {
+        // As earlier releases founded it; the suites of disks and backups have encrypted ones.
+        Encryption: 'none',
         Repair: { Grace: '1m' },
         // One command in ten is lost, and so may be that of a drain.
         Updating: { HealthTimeout: '3m', MaxFailures: 3 },

@@ -19,7 +19,8 @@ const ensemble = (addresses: readonly string[], heap = 64) =>
     plugin: 'zookeeper',
     flavor: { Type: 'member', HeapMegabytes: heap, TickTime: 1000 },
     run: nodeProfile('zk', 'member'),
-    properties: { Repair: { Grace: '60s' }, Updating: { HealthTimeout: '3m' } },
+    // As earlier releases founded it; the suites of disks and backups have encrypted ones.
+    properties: { Encryption: 'none', Repair: { Grace: '60s' }, Updating: { HealthTimeout: '3m' } },
   });
 
 /**

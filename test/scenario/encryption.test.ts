@@ -2,7 +2,7 @@ import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { describe, expect } from 'vitest';
 import { previousRelease } from '../support/released.js';
 import { scenario } from '../support/scenario.js';
-import { clusterOf, idsOf, instancesIn, told } from '../support/scenario-clusters.js';
+import { clusterOf, idsOf, instancesIn, told, watchMajority } from '../support/scenario-clusters.js';
 import { alarmState, metricValues } from '../support/scenario-rollouts.js';
 import { PET_ADDRESSES, pets } from '../support/scenario-specs.js';
 import { whatStays } from '../support/what-stays.js';
@@ -64,7 +64,7 @@ describe('an encrypted cluster', () => {
       await world.advance(180);
       expect(idsOf(world, 'kv')).toEqual(before);
       await expect(world.commit(etcd('ami-0abc', { Encryption: 'required' }))).rejects.toThrow(
-        'must stay "none"',
+        'must be "allowed" first, not "required"',
       );
       await loseOne(world);
       await world.commit(etcd('ami-0def'));
@@ -110,3 +110,54 @@ describe('an encrypted cluster', () => {
     { models: true, alone: true },
   );
 });
+
+describe.each(['etcd', 'zookeeper', 'mysql'])('a cluster of %s that speaks in the clear', (plugin) => {
+  const at = (Encryption?: string) =>
+    pets('kv', PET_ADDRESSES, {
+      plugin,
+      flavor: { Cluster: 'kv' },
+      properties: Encryption === undefined ? {} : { Encryption },
+    });
+
+  scenario(
+    'it is encrypted in three steps, each of which replaces all members before the next may begin',
+    async (world) => {
+      await world.commit(at('none'));
+      await world.settle('kv');
+      const wrong = watchMajority(world, plugin, 3);
+      for (const [step, next] of [['allowed', 'preferred'], ['preferred', 'required'], ['required']]) {
+        const before = idsOf(world, 'kv');
+        expect((await world.commit(at(step))).Plan).toContain('Rolls because of Encryption');
+        if (next) await expect(world.commit(at(next))).rejects.toThrow(`must stay "${step}" until all`);
+        await world.settle('kv', 3_600);
+        expect(idsOf(world, 'kv').filter((id) => before.includes(id))).toEqual([]);
+        expect(parameter(world, 'encryption')).toBe(step);
+        expect(await world.commit(at())).toMatchObject({ Changed: false });
+      }
+      await expect(world.commit(at('none'))).rejects.toThrow('must be "preferred" first');
+      expect(wrong).toEqual([]);
+    },
+    { models: true, alone: true },
+  );
+});
+
+scenario(
+  'a step of encryption is rolled back in its middle, and the one before only when that is over',
+  async (world) => {
+    const at = (Encryption: string) => etcd('ami-0abc', { Encryption });
+    for (const step of ['none', 'allowed']) {
+      await world.commit(at(step));
+      await world.settle('kv', 3_600);
+    }
+    await world.commit(at('preferred'));
+    await world.until('a new member', () => parameter(world, 'encryption') === 'preferred');
+    await world.api('Group.Rollback', { ID: 'kv' });
+    await expect(world.commit(at('none'))).rejects.toThrow('must stay "allowed" until all');
+    await world.settle('kv', 3_600);
+    await world.api('Group.Rollback', { ID: 'kv', Revision: 1 });
+    await world.settle('kv', 3_600);
+    expect(parameter(world, 'encryption')).toBe('none');
+    expectOneCluster(world);
+  },
+  { models: true, alone: true },
+);

@@ -11,6 +11,7 @@ import { destroyGroup, freeze, overrideBreaker, thaw, unwatch } from './lifecycl
 import { events, history, inspect, inspectAll, list, size } from './reads.js';
 import { restart, rollback } from './recommits.js';
 import { restore } from './restore.js';
+import { retire } from './retire.js';
 import { resume, stopUpdate } from './rollouts.js';
 import { setAside, takeBack } from './set-aside.js';
 import { setInstanceHealth } from './set-instance-health.js';
@@ -74,5 +75,6 @@ export const METHODS: Handlers = {
   'Flavor.Healthy': healthyMembers,
   'Flavor.Recover': recover,
   'Flavor.Restore': restore,
+  'Flavor.Retire': retire,
   'Flavor.RotateTokens': rotateTokens,
 };

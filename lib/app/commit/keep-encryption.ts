@@ -4,6 +4,7 @@ import type { GroupSpec, Revision } from '../../core/group-spec.js';
 import { isPresent } from '../../core/instance.js';
 import type { Issue } from '../../core/issue.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
+import { oldMembers } from '../health/ended-cluster.js';
 import type { Runtime } from '../runtime.js';
 import type { Origin } from './origin.js';
 
@@ -29,7 +30,7 @@ const FOR_CLIENTS: Readonly<Record<Encryption, string>> = {
 
 /**
  * A new cluster is encrypted, unless its file says otherwise. One that runs stays as it is, or goes one step when its file says so: members
- * that are two steps apart do not hear each other. One whose instances are there without a record is left to them.
+ * that are two steps apart do not hear each other. One whose instances are there without a record, or that is joined, is left as it is.
  */
 export const keepEncryption = async (
   runtime: Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'store'>,
@@ -46,17 +47,20 @@ export const keepEncryption = async (
       properties === asked.properties ? undefined : runtime.parser.group(asked.spec.id, properties);
     return { parsed: parsed?.ok ? parsed.value : asked, says, issues: [] };
   };
+  const joins = oldMembers(runtime, asked.spec).length > 0;
   const isThere = record !== undefined && record.watch !== 'destroyed';
-  if (isThere && current !== undefined && canEncrypt(current.spec)) {
+  if (isThere && current !== undefined && current.quorum !== undefined) {
     const from = current.spec.encryption ?? 'none';
     const to = origin.name === 'rollback' ? backTo(from, said ?? 'none') : (said ?? from);
     if (to === from) return as(from);
-    const message = await whyNot(runtime, record, from, to);
+    const message = joins
+      ? `must stay "${from}" while Join is set: Holdfast does not change the old members`
+      : await whyNot(runtime, record, from, to);
     if (message === undefined) return as(to, FOR_CLIENTS[to]);
     return { ...as(from), issues: [{ path: 'Properties.Encryption', message }] };
   }
   if (said !== undefined) return as(said);
-  const isNew = !isThere && (await runtime.instances.candidates([asked.spec.id])).length === 0;
+  const isNew = !isThere && !joins && (await runtime.instances.candidates([asked.spec.id])).length === 0;
   return isNew
     ? as(
         'required',

@@ -25,6 +25,7 @@ import { type Adoption, findAdoption } from './adoption.js';
 import { checkAlarms } from './check-alarms.js';
 import { checkHooks } from './check-hooks.js';
 import { checkInterfaces } from './check-interfaces.js';
+import { checkJoin } from './check-join.js';
 import { checkLaunches } from './check-launches.js';
 import { checkLoads } from './check-loads.js';
 import { checkRules } from './check-rules.js';
@@ -132,6 +133,7 @@ export const proposeCommit = async (
   const tracked = await checkLoads(runtime, before, revision, records);
   const ruled = await checkRules(runtime, before, revision);
   const hooked = await checkHooks(runtime, before, revision);
+  const joined = checkJoin(runtime, before?.spec, revision.spec, origin);
   const volumes = await explainVolumes(runtime, record, before, revision, origin);
   const rollsAnew = origin.restart === true || before?.spec.configHash !== parsed.spec.configHash;
   const members = compareMembers(record, records, adoption, {
@@ -181,6 +183,7 @@ export const proposeCommit = async (
     ...[explainScaling(revision, now, record), explainLifetime(before, revision, records, now)].filter(
       (line) => line !== '',
     ),
+    ...joined.says,
     ...encryption.says,
     ...refreshed.says,
     ...(isPinned ? [] : looked.says),
@@ -223,6 +226,7 @@ export const proposeCommit = async (
       ...runtime.parser.prepared(revision),
       ...tracked.issues,
       ...volumes.issues,
+      ...joined.issues,
       ...encryption.issues,
       ...alarms.issues,
       ...refusal,

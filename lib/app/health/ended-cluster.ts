@@ -1,6 +1,6 @@
 import type { ClusterView } from '../../core/cluster.js';
 import type { GroupRecord } from '../../core/group-record.js';
-import type { Revision } from '../../core/group-spec.js';
+import type { GroupSpec, Revision } from '../../core/group-spec.js';
 import { type InstanceRecord, isLive, isPresent } from '../../core/instance.js';
 import { placesWithData } from '../../core/returning.js';
 import type { ClusterPlace } from '../../ports/flavor.js';
@@ -23,6 +23,10 @@ export const foundingPath = (runtime: Knowing, revision: Revision): string | und
   return place?.founds ? place.path : undefined;
 };
 
+/** Addresses of the members that its cluster had before the group joined it. */
+export const oldMembers = ({ flavors }: Pick<Runtime, 'flavors'>, { flavor }: GroupSpec): readonly string[] =>
+  flavors.find(flavor.plugin)?.joins?.(flavor.properties) ?? [];
+
 /**
  * The view of a cluster of which nobody is left: it was founded, its founder and all who spoke for it have ended, and the
  * group's members are new and have never been healthy, so they wait to join nobody. Else the view that was given, and also where
@@ -42,6 +46,7 @@ export const viewWhenAllEnded = async (
     return view;
   const path = foundingPath(runtime, revision);
   if (path === undefined || placesWithData(group, revision).size > 0) return view;
+  if (oldMembers(runtime, revision.spec).length > 0) return view;
   const { founder, founded } = await runtime.clusters.claim(path);
   if (!founded || founder === undefined) return view;
   const known = [...new Set([founder, ...(await runtime.clusters.speakers(path))])];

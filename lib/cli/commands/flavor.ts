@@ -8,6 +8,7 @@ import type { Style } from '../render/paint.js';
 import { renderTable } from '../render/table.js';
 import { recover, rotateTokens } from './flavor-recover.js';
 import { restore } from './flavor-restore.js';
+import { retire } from './flavor-retire.js';
 
 const FILE = {
   name: 'FILE',
@@ -147,5 +148,5 @@ export const flavor: Family = {
   name: 'flavor',
   summary: 'what instances are for, and when they are healthy',
   examples: ['holdfast flavor healthy web'],
-  commands: [validate, prepare, healthy, recover, restore, rotateTokens],
+  commands: [validate, prepare, healthy, recover, restore, retire, rotateTokens],
 };

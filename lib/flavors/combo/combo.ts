@@ -105,6 +105,11 @@ export const combo = (known: FlavorRegistry): Flavor => {
       return task ?? refuse('none of these flavors has join tokens');
     },
 
+    joins: (properties) => parts(properties).flatMap((part) => part.flavor.joins?.(part.properties) ?? []),
+
+    retire: (properties, context, address) =>
+      first(properties, (part) => part.flavor.retire?.(part.properties, context, address)),
+
     backup: (properties, context, order) =>
       first(properties, (part) => part.flavor.backup?.(part.properties, context, order)),
 

@@ -11,9 +11,11 @@ import {
   SECURE,
   withoutComments,
 } from '../node/boot-script.js';
+import { LEAVE_PARAMETERS } from '../node/join.js';
 import { shellFile } from '../shell-file.js';
 
 const ETCDCTL = ENSEMBLE + shellFile(import.meta.url, './etcdctl.sh');
+const REMOVE = shellFile(import.meta.url, './remove.sh');
 const SUPERVISE = shellFile(import.meta.url, './supervise.sh');
 const MEMBER =
   CERTIFY + KEPT + shellFile(import.meta.url, './return.sh') + shellFile(import.meta.url, './member.sh');
@@ -38,6 +40,7 @@ export const LOOK = 'etcd-look';
 export const DRAIN = 'etcd-drain';
 export const STOP = 'etcd-stop';
 export const TIDY = 'etcd-tidy';
+export const LEAVE = 'etcd-leave';
 export const RECOVER = 'etcd-recover';
 export const SAVE = 'etcd-backup';
 export const RESTORE = 'etcd-restore';
@@ -61,7 +64,7 @@ export const DOCUMENTS: readonly NodeDocument[] = [
       Least: { description: 'Fewest voters that must be left serving', pattern: '^[0-9]{1,3}$' },
     },
     timeoutSeconds: 120,
-    script: nodeScript(ETCDCTL, shellFile(import.meta.url, './drain.sh')),
+    script: nodeScript(ETCDCTL, REMOVE, shellFile(import.meta.url, './drain.sh')),
   },
   {
     name: STOP,
@@ -87,6 +90,14 @@ export const DOCUMENTS: readonly NodeDocument[] = [
     },
     timeoutSeconds: 60,
     script: nodeScript(ETCDCTL, shellFile(import.meta.url, './tidy.sh')),
+  },
+  {
+    name: LEAVE,
+    kind: 'act',
+    description: 'Takes an etcd member out of a cluster that its group has joined',
+    parameters: { Path, ...LEAVE_PARAMETERS },
+    timeoutSeconds: 180,
+    script: nodeScript(ETCDCTL, SUPERVISE, REMOVE, shellFile(import.meta.url, './leave.sh')),
   },
   {
     name: RECOVER,

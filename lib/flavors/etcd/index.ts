@@ -5,8 +5,9 @@ import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backups } from '../node/backup.js';
 import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';
 import { addressesOf, addressIssues, clusterCommands } from '../node/cluster.js';
+import { joinIssues, joinsOf, leaving } from '../node/join.js';
 import { propertyIssues } from '../property-issues.js';
-import { BOOT, DOCUMENTS, DRAIN, LOOK, RECOVER, RESTORE, SAVE, STOP, TIDY } from './documents.js';
+import { BOOT, DOCUMENTS, DRAIN, LEAVE, LOOK, RECOVER, RESTORE, SAVE, STOP, TIDY } from './documents.js';
 import { judgeMembers } from './judge.js';
 import { etcdProperties, etcdSchema } from './properties.js';
 import { viewOf } from './witnesses.js';
@@ -29,6 +30,8 @@ const pathOf = (properties: Json, { stack, group }: FlavorContext): string =>
 
 const command = clusterCommands(pathOf, DELIVERY_SECONDS);
 
+const leave = leaving(command, LEAVE);
+
 /**
  * An etcd cluster of pets, whose private addresses are its LogicalIDs. The first founds it alone; every other joins as a
  * learner and is promoted once it has all data. Healthy means a linearizable read, by a voter that another one lists.
@@ -41,16 +44,18 @@ export const etcd: Flavor = {
   validate: (properties, allocation) => [
     ...issuesOf(properties),
     ...addressIssues(allocation, ADDRESSES_MISSING, MOST_MEMBERS),
+    ...joinIssues(properties, allocation),
   ],
 
   prepare(properties, context) {
     const { DataDir, Archive } = etcdProperties(properties);
     const settings = {
       Path: pathOf(properties, context),
-      Members: addressesOf(context.allocation).join(' '),
+      Members: [...addressesOf(context.allocation), ...joinsOf(properties)].join(' '),
       DataDir: DataDir ?? DATA_DIR,
       Archive: Archive?.URL ?? '',
       Sha256: Archive?.SHA256 ?? '',
+      Join: joinsOf(properties).join(' '),
       ...encryptionSettings(context),
     };
     return { init: bootScript('etcd', settings, ...BOOT), tags: {} };
@@ -62,9 +67,9 @@ export const etcd: Flavor = {
 
   members: (_properties, _context, answer) => viewOf(answer),
 
-  drain(properties, context, { id }, ending) {
-    if (ending) return undefined;
-    const more = { Instance: id, Least: String(leastOf(context.allocation)) };
+  drain(properties, context, member, ending) {
+    if (ending) return leave.withGroup(properties, context, member);
+    const more = { Instance: member.id, Least: String(leastOf(context.allocation)) };
     return { on: 'others', command: command(DRAIN, properties, context, more) };
   },
 
@@ -91,6 +96,10 @@ export const etcd: Flavor = {
   recover: (properties, context) => ({ on: 'itself', command: command(RECOVER, properties, context) }),
 
   ...backups(command, SAVE, RESTORE),
+
+  joins: joinsOf,
+
+  retire: leave.oldMember,
 
   encrypts: () => true,
 

@@ -31,8 +31,9 @@ launch() {
   ! encryption allowed || secrets=(
     --cert-file "$Tls/own.crt" --key-file "$Tls/own.key" --trusted-ca-file "$Tls/ca.crt" --client-cert-auth
     --peer-cert-file "$Tls/own.crt" --peer-key-file "$Tls/own.key" --peer-trusted-ca-file "$Tls/ca.crt" --peer-client-cert-auth
-    --peer-cert-allowed-cn "$(member_name)"
   )
+  # The certificates of a cluster that is joined have names of their own.
+  ! encryption allowed || [ -n "${Join:-}" ] || secrets+=(--peer-cert-allowed-cn "$(member_name)")
   "${own[@]}" etcd --name "$Instance" --data-dir "$DataDir" --listen-peer-urls "$(own_url)" --initial-advertise-peer-urls "$(own_url)" --advertise-client-urls "$(scheme)://$Address:2379" "${secrets[@]}" "$@" &
   etcd=$!
 }
@@ -120,6 +121,23 @@ join() {
   return 1
 }
 
+# adopt: the cluster that runs at Join becomes the group's.
+adopt() {
+  local peer cluster
+  for peer in $Join; do
+    read -r cluster _ < <(status "$peer") && speaks "$peer" "$cluster" || continue
+    # Who is listed by name would be missing in every count of the quorum.
+    if [ "$(members "$peer" | grep -c .)" != "$(ctl "$peer" member list | grep -c .)" ]; then
+      stage 'does not join: members are listed by name; give each its address with "etcdctl member update"'
+      return 1
+    fi
+    create_parameter "$Path/first" "$Instance"
+    create_parameter "$Path/cluster" "$cluster"
+    return
+  done
+  stage "waits for the cluster to join: none of $Join answers by $(scheme) at port 2379"
+}
+
 # begin: without data. Ends with data of our own, or with $Initial to begin with.
 begin() {
   local cluster wait=1 code
@@ -129,6 +147,8 @@ begin() {
     code=$?
     if [ "$code" = 0 ]; then
       ! join "$cluster" || return 0
+    elif [ -n "$Join" ]; then
+      [ "$code" != 3 ] || adopt
     elif [ "$code" = 3 ] && { create_parameter "$Path/first" "$Instance" || [ "$(lookup "$Path/first")" = "$Instance" ]; }; then
       stage 'founds the cluster'
       announce found

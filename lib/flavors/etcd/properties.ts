@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { Json } from '../../core/json.js';
 import { CLUSTER_NAME } from '../node/boot-script.js';
 import { archiveSchema } from '../node/cluster.js';
+import { joinSchema } from '../node/join.js';
 
 /** What `etcd` takes; all optional. */
 export const etcdSchema = z
@@ -23,6 +24,7 @@ export const etcdSchema = z
       )
       .meta({ description: 'Holds the data', default: '/var/lib/etcd', examples: ['/data/etcd'] })
       .optional(),
+    Join: joinSchema,
     Archive: archiveSchema({
       url: "etcd's etcd-v<version>-linux-<arch>.tar.gz, 3.4 or newer, or a copy in a bucket of the nodes' region that they may read",
       description: 'Where etcd comes from when the image has none; Amazon Linux has no package',

@@ -29,7 +29,7 @@ recover() {
 }
 
 [ -e "$Settings" ] || refuse 'is no member'
-Instance='' Address='' DataDir='' Members='' Encryption='' Owner=''
+Instance='' Address='' DataDir='' Members='' Encryption='' Owner='' Join=''
 # shellcheck source=/dev/null
 . "$Settings"
 cluster=$(lookup "$Path/cluster") || refuse "cannot read $Path/cluster"

@@ -11,7 +11,7 @@ part() {
 }
 
 [ -e "$Settings" ] || refuse 'is no member'
-Instance='' Address='' DataDir='' Members='' Encryption='' Owner=''
+Instance='' Address='' DataDir='' Members='' Encryption='' Owner='' Join=''
 # shellcheck source=/dev/null
 . "$Settings"
 one_at_a_time

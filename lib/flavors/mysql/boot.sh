@@ -28,7 +28,7 @@ innodb_autoinc_lock_mode = 2
 wsrep_on = ON
 wsrep_provider = $provider
 # At most 32 characters.
-wsrep_cluster_name = holdfast-$(sha256sum <<<"$Path" | cut -c 1-20)
+wsrep_cluster_name = "${GaleraName:-holdfast-$(sha256sum <<<"$Path" | cut -c 1-20)}"
 wsrep_cluster_address = gcomm://$Peers
 wsrep_node_name = $Id
 wsrep_node_address = $Address
@@ -75,9 +75,19 @@ join() {
   [ "$(status wsrep_cluster_state_uuid)" = "${Theirs:0:36}" ] || say "has joined another cluster than $Path/cluster"
 }
 
+# adopt: joins the cluster that runs at Join, which so becomes the group's.
+adopt() {
+  start
+  until is_synced; do sleep 2; done
+  Own=$(status wsrep_cluster_state_uuid)
+  create_parameter "$Path/first" "$Id"
+  retry 600 published && belong "${Theirs:-$Own}" || give_up "cannot publish the cluster"
+}
+
 # begin: without data.
 begin() {
   retry 600 withdraw || give_up "cannot write to $Path/ids"
+  [ -z "$Join" ] || { adopt; return; }
   retry 900 settled || give_up "the cluster's founder was not heard of within 15 minutes"
   [ "$How" != 3 ] || { join; return; }
   found || give_up "cannot found a cluster"

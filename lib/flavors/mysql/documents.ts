@@ -9,6 +9,7 @@ import {
   SECURE,
   withoutComments,
 } from '../node/boot-script.js';
+import { LEAVE_PARAMETERS } from '../node/join.js';
 import { shellFile } from '../shell-file.js';
 
 const GALERA = ENSEMBLE + shellFile(import.meta.url, './galera.sh');
@@ -16,6 +17,7 @@ const DATA = shellFile(import.meta.url, './data.sh');
 
 export const LOOK = 'mysql-look';
 export const DRAIN = 'mysql-drain';
+export const LEAVE = 'mysql-leave';
 export const RECOVER = 'mysql-recover';
 export const SAVE = 'mysql-backup';
 export const RESTORE = 'mysql-restore';
@@ -51,6 +53,14 @@ export const DOCUMENTS: readonly NodeDocument[] = [
     },
     timeoutSeconds: 180,
     script: nodeScript(GALERA, shellFile(import.meta.url, './drain.sh')),
+  },
+  {
+    name: LEAVE,
+    kind: 'act',
+    description: 'Takes a Galera member out of a cluster that its group has joined',
+    parameters: { ...path, ...LEAVE_PARAMETERS },
+    timeoutSeconds: 180,
+    script: nodeScript(GALERA, shellFile(import.meta.url, './leave.sh')),
   },
   {
     name: RECOVER,

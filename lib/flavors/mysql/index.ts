@@ -7,8 +7,9 @@ import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backups } from '../node/backup.js';
 import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';
 import { addressesOf, clusterCommands } from '../node/cluster.js';
+import { joinIssues, joinsOf, leaving } from '../node/join.js';
 import { propertyIssues } from '../property-issues.js';
-import { BOOT, DOCUMENTS, DRAIN, LOOK, RECOVER, RESTORE, SAVE } from './documents.js';
+import { BOOT, DOCUMENTS, DRAIN, LEAVE, LOOK, RECOVER, RESTORE, SAVE } from './documents.js';
 import { judgeMembers, viewOf } from './judge.js';
 import { mysqlSchema } from './schema.js';
 
@@ -21,7 +22,15 @@ const pathOf = (properties: Json, { stack }: FlavorContext): string =>
 
 const command = clusterCommands(pathOf, DELIVERY_SECONDS);
 
+const leave = leaving(command, LEAVE);
+
 const ownIssues = propertyIssues(mysqlSchema);
+
+const nameIssues = (properties: Json): readonly Issue[] => {
+  const { Join, GaleraName } = mysqlSchema.safeParse(properties).data ?? {};
+  const message = 'is missing: with Join it must be what "SELECT @@wsrep_cluster_name" says on an old member';
+  return Join !== undefined && GaleraName === undefined ? [{ path: 'GaleraName', message }] : [];
+};
 
 /** Galera decides by majority: two members stop when one dies, and one alone has nobody to copy from. */
 const allocationIssues = (allocation: FlavorContext['allocation']): readonly Issue[] => {
@@ -48,12 +57,19 @@ export const mysql: Flavor = {
 
   documents: DOCUMENTS,
 
-  validate: (properties, allocation) => [...ownIssues(properties), ...allocationIssues(allocation)],
+  validate: (properties, allocation) => [
+    ...ownIssues(properties),
+    ...allocationIssues(allocation),
+    ...joinIssues(properties, allocation),
+    ...nameIssues(properties),
+  ],
 
   prepare: (properties, context) => {
     const settings = {
       Path: pathOf(properties, context),
-      Peers: addressesOf(context.allocation).join(','),
+      Peers: [...addressesOf(context.allocation), ...joinsOf(properties)].join(','),
+      GaleraName: mysqlSchema.parse(properties).GaleraName ?? '',
+      Join: joinsOf(properties).join(' '),
       ...encryptionSettings(context),
     };
     return { init: bootScript('mysql', settings, ...BOOT), tags: {} };
@@ -68,14 +84,14 @@ export const mysql: Flavor = {
 
   members: (_properties, _context, answer) => viewOf(answer),
 
-  drain: (_properties, { allocation }, _member, ending) =>
+  drain: (properties, context, member, ending) =>
     ending
-      ? undefined
+      ? leave.withGroup(properties, context, member)
       : {
           on: 'itself',
           command: {
             document: DRAIN,
-            parameters: { Majority: String(majorityOf(declaredSize(allocation))) },
+            parameters: { Majority: String(majorityOf(declaredSize(context.allocation))) },
             timeoutSeconds: DELIVERY_SECONDS,
           },
         },
@@ -87,7 +103,10 @@ export const mysql: Flavor = {
 
   ...backups(command, SAVE, RESTORE),
 
-  encrypts: () => true,
+  joins: joinsOf,
+
+  // Old members lack the script by which an encrypted copy is asked for.
+  encrypts: (properties) => joinsOf(properties).length === 0,
 
   keepsVolumes: () => true,
 

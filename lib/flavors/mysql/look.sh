@@ -24,7 +24,7 @@ lines=$(awk -F '\t' '
     print "state " value["wsrep_local_state_comment"]
     print "ready " value["wsrep_ready"]
     count = split(value["wsrep_incoming_addresses"], members, ",")
-    for (i = 1; i <= count; i++) if (sub(/:[0-9]+$/, "", members[i])) print "member - " members[i]
+    for (i = 1; i <= count; i++) if (sub(/:[0-9]+$/, "", members[i]) && members[i] ~ /^[0-9.]+$/) print "member - " members[i]
   }' <<<"$values") || {
   say "mariadbd runs without Galera"
   exit 66

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { CLUSTER_NAME } from '../node/boot-script.js';
+import { joinSchema } from '../node/join.js';
 
 /** What `mysql` takes. */
 export const mysqlSchema = z
@@ -10,6 +11,17 @@ export const mysqlSchema = z
         error: 'must be a name: 1 to 64 of letters, digits, ".", "_" and "-", with a letter or digit first',
       })
       .meta({ description: 'Names the cluster, and its parameters', examples: ['orders'] }),
+    Join: joinSchema,
+    GaleraName: z
+      .string()
+      .regex(/^[\w .-]{1,32}$/, { error: 'must be 1 to 32 of letters, digits, spaces, ".", "_" and "-"' })
+      .meta({
+        description:
+          'The `wsrep_cluster_name` of a cluster that is joined. It has to stay when `Join` is removed',
+        absent: 'one that is made of the names of stack and cluster',
+        examples: ['my_wsrep_cluster'],
+      })
+      .optional(),
   })
   .meta({
     description: 'Members of a MariaDB Galera cluster, three or more by their private addresses',

@@ -49,9 +49,9 @@ make_ca() {
   request -x509 -key ca.key -days 10950 -subj "/CN=CA of $(cluster_name)" -out ca.crt && share ca.crt String
 }
 
-# In a certificate's name are at most 64 characters.
+# In a certificate's name are at most 64 characters. MariaDB refuses to copy its data to a name with a space.
 cluster_name() { local name=${Path##*/}; echo "${name:0:50}"; }
-member_name() { echo "member of $(cluster_name)"; }
+member_name() { echo "member-of-$(cluster_name)"; }
 
 # sign NAME SUBJECT EXTENSION...: NAME.crt for NAME.key, by the CA: for 90 days, or as long as the CA lasts.
 sign() {

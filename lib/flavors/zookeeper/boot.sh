@@ -97,7 +97,7 @@ is_founder() { [ -e "$Home/cluster" ] && [ "$(parameter "$Path/cluster")" = "$(c
 # peer: prints a server that serves, the leader if it can be found.
 peer() {
   local address is any=''
-  for address in $Addresses; do
+  for address in $Addresses $Join; do
     [ "$address" != "$Address" ] || continue
     is=$(mode "$address")
     [ "$is" != leader ] || { echo "$address"; return; }
@@ -119,11 +119,29 @@ prepare_join() {
   { echo "$list"; own_entry observer; } | write_files
 }
 
+# adopt: the ensemble that runs at Join becomes the group's. Its id is written last: by then nobody can take the id of one of its servers.
+adopt() {
+  local peer list
+  peer=$(peer) && list=$(entries "$peer") || hindered "none of $Join answers to srvr and conf" || return
+  # Who is listed by name would be missing in every count of the quorum.
+  [ "$(fields <<<"$list" | grep -c .)" = "$(grep -c . <<<"$list")" ] || hindered 'servers are listed by name; give each its address with "reconfig -add"' || return
+  known "$Path/manager-token" || hindered "$Path/manager-token must have the password of the ensemble's superuser" || return
+  reserve_ids <<<"$list" || return
+  create_parameter "$Path/first" "$Instance"
+  create_parameter "$Path/cluster" "$(openssl rand -hex 8)"
+}
+
+# hindered WHY: for `zookeeper-look`.
+hindered() {
+  echo "does not join: $*" >"$Lacks"
+  return 1
+}
+
 prepare() {
   known "$Path/cluster"
   case $? in
     0) if is_founder; then found; else { [ -n "$Server" ] || claim; } && prepare_join; fi ;;
-    3) found ;;
+    3) if [ -n "$Join" ]; then adopt; return 1; else found; fi ;;
     *) return 1 ;;
   esac
 }
@@ -160,6 +178,7 @@ keep_renewing Home
 keep_home || { say 'cannot go on with its disk'; exit 1; }
 if [ ! -e "$Home/zoo.cfg" ]; then
   retry 3600 prepare || { say 'nobody of the ensemble can be reached'; exit 1; }
+  rm -f "$Lacks"
   mv "$Home/zoo.cfg.new" "$Home/zoo.cfg"
 fi
 start_server

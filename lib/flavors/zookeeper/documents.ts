@@ -12,9 +12,11 @@ import {
   SECURE,
   withoutComments,
 } from '../node/boot-script.js';
+import { LEAVE_PARAMETERS } from '../node/join.js';
 import { shellFile } from '../shell-file.js';
 
 const MEMBER = ENSEMBLE + shellFile(import.meta.url, './member.sh');
+const REMOVE = shellFile(import.meta.url, './remove.sh');
 const SUPERVISE = shellFile(import.meta.url, './supervise.sh');
 const ALONE = shellFile(import.meta.url, './alone.sh');
 const NODES = shellFile(import.meta.url, './nodes.sh');
@@ -40,6 +42,7 @@ export const LOOK = 'zookeeper-look';
 export const DRAIN = 'zookeeper-drain';
 export const STOP = 'zookeeper-stop';
 export const TIDY = 'zookeeper-tidy';
+export const LEAVE = 'zookeeper-leave';
 export const RECOVER = 'zookeeper-recover';
 export const SAVE = 'zookeeper-backup';
 export const RESTORE = 'zookeeper-restore';
@@ -65,7 +68,7 @@ export const DOCUMENTS: readonly NodeDocument[] = [
       Members: { description: 'How many the ensemble is to have', pattern: '^[0-9]{1,3}$' },
     },
     timeoutSeconds: 180,
-    script: nodeScript(MEMBER, shellFile(import.meta.url, './drain.sh')),
+    script: nodeScript(MEMBER, REMOVE, shellFile(import.meta.url, './drain.sh')),
   },
   {
     name: STOP,
@@ -92,6 +95,14 @@ export const DOCUMENTS: readonly NodeDocument[] = [
     },
     timeoutSeconds: 180,
     script: nodeScript(MEMBER, shellFile(import.meta.url, './tidy.sh')),
+  },
+  {
+    name: LEAVE,
+    kind: 'act',
+    description: 'Takes a ZooKeeper server out of a cluster that its group has joined',
+    parameters: { Path, ...LEAVE_PARAMETERS },
+    timeoutSeconds: 180,
+    script: nodeScript(MEMBER, REMOVE, shellFile(import.meta.url, './leave.sh')),
   },
   {
     name: RECOVER,

@@ -4,8 +4,9 @@ import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backups } from '../node/backup.js';
 import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';
 import { addressesOf, addressIssues, clusterCommands } from '../node/cluster.js';
+import { joinIssues, joinsOf, leaving } from '../node/join.js';
 import { propertyIssues } from '../property-issues.js';
-import { BOOT, DOCUMENTS, DRAIN, LOOK, RECOVER, RESTORE, SAVE, STOP, TIDY } from './documents.js';
+import { BOOT, DOCUMENTS, DRAIN, LEAVE, LOOK, RECOVER, RESTORE, SAVE, STOP, TIDY } from './documents.js';
 import { judgeMembers, viewOf } from './judge.js';
 import { typeKeyOf, withTypeKey, zookeeperProperties, zookeeperSchema } from './properties.js';
 
@@ -31,6 +32,8 @@ const pathOf = (properties: Json, { stack, group }: FlavorContext): string =>
 
 const command = clusterCommands(pathOf, DELIVERY_SECONDS);
 
+const leave = leaving(command, LEAVE);
+
 /**
  * A ZooKeeper ensemble of pets, whose private addresses are its LogicalIDs. The first founds it alone; every other joins
  * by dynamic reconfiguration, and votes only once it has all data. Healthy means to serve, and to be in the
@@ -46,6 +49,7 @@ export const zookeeper: Flavor = {
       issue.path === 'Type' ? { path: typeKeyOf(properties), message: UNKNOWN_TYPE } : issue,
     ),
     ...addressIssues(allocation, ADDRESSES_MISSING, MOST_MEMBERS),
+    ...joinIssues(properties, allocation),
   ],
 
   prepare(properties, context) {
@@ -58,6 +62,7 @@ export const zookeeper: Flavor = {
       DataDir: DataDir ?? DATA_DIR,
       Archive: Archive?.URL ?? '',
       Sha256: Archive?.SHA256 ?? '',
+      Join: joinsOf(properties).join(' '),
       ...encryptionSettings(context),
     };
     return { init: bootScript('zookeeper', settings, ...BOOT), tags: {} };
@@ -69,9 +74,11 @@ export const zookeeper: Flavor = {
 
   members: (_properties, { allocation }, answer) => viewOf(answer, addressesOf(allocation).length),
 
-  drain(properties, context, { id, privateIp, logicalId }, ending) {
+  drain(properties, context, member, ending) {
+    if (ending) return leave.withGroup(properties, context, member);
+    const { id, privateIp, logicalId } = member;
     const address = privateIp ?? logicalId;
-    if (ending || address === undefined) return undefined;
+    if (address === undefined) return undefined;
     const members = String(addressesOf(context.allocation).length);
     const values = { Address: address, Instance: id, Members: members };
     return { on: 'others', command: command(DRAIN, properties, context, values) };
@@ -99,6 +106,10 @@ export const zookeeper: Flavor = {
   recover: (properties, context) => ({ on: 'itself', command: command(RECOVER, properties, context) }),
 
   ...backups(command, SAVE, RESTORE),
+
+  joins: joinsOf,
+
+  retire: leave.oldMember,
 
   encrypts: () => true,
 

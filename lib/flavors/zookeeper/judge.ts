@@ -33,7 +33,18 @@ export const judgeMembers = (
   answer: ProbeAnswer,
 ): ReadonlyMap<InstanceId, HealthReport> => {
   const looks = looksOf(answer);
-  return new Map(members.map((member) => [member.id, reportOf(member, looks)]));
+  return new Map(
+    members.map((member) => [
+      member.id,
+      explained(reportOf(member, looks), outputsOf(answer).get(member.id)),
+    ]),
+  );
+};
+
+/** One that is not set up may know why. */
+const explained = (report: HealthReport, own: NodeOutput | undefined): HealthReport => {
+  const [, why] = /^holdfast: (does not join: .{1,200})/m.exec(own?.stderr ?? '') ?? [];
+  return why === undefined ? report : { ...report, reason: why };
 };
 
 const reportOf = ({ id, logicalId, privateIp }: FlavorMember, looks: Looks): HealthReport => {

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { isJsonObject, type Json } from '../../core/json.js';
 import { CLUSTER_NAME } from '../node/boot-script.js';
 import { archiveSchema } from '../node/cluster.js';
+import { joinSchema } from '../node/join.js';
 
 /** InfraKit's properties of `zookeeper`, and ours; all optional. */
 export const zookeeperSchema = z
@@ -61,6 +62,7 @@ export const zookeeperSchema = z
         examples: ['/data/zookeeper'],
       })
       .optional(),
+    Join: joinSchema,
     Archive: archiveSchema({
       url: "Apache's apache-zookeeper-<version>-bin.tar.gz, or a copy in a bucket that the nodes may read",
       description: 'Where ZooKeeper comes from; Amazon Linux has no package',
@@ -68,7 +70,8 @@ export const zookeeperSchema = z
     }),
   })
   .meta({
-    description: 'Members of a ZooKeeper ensemble, by their private addresses as LogicalIDs',
+    description:
+      'Members of a ZooKeeper ensemble, by their private addresses as LogicalIDs. Port 2281, or 2181 without encryption, must be open to clients and members, and 2888 and 3888 to the members',
     examples: [{ Cluster: 'shop' }],
   });
 

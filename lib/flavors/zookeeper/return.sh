@@ -42,14 +42,19 @@ is_decided() {
   Back=yes
 }
 
+# reserve_ids: of the servers in the configuration on standard input.
+reserve_ids() {
+  local id address
+  while read -r id address _; do
+    create_parameter "$Path/ids/$id" "$address" || [ "$(parameter "$Path/ids/$id")" = "$address" ] || return
+  done < <(fields)
+}
+
 # tell_again: a group that was destroyed took its parameters along, and not its disks. One of the members writes them, the ensemble's id
 # last: by then nobody can take the id of another server.
 tell_again() {
-  local id address
   create_parameter "$Path/first" "$Instance" || [ "$(parameter "$Path/first")" = "$Instance" ] || return
-  while read -r id address _; do
-    create_parameter "$Path/ids/$id" "$address" || [ "$(parameter "$Path/ids/$id")" = "$address" ] || return
-  done < <(fields <"$(own_file)")
+  reserve_ids <"$(own_file)" || return
   put_parameter "$Path/manager-token" "$(openssl rand -hex 24)" && create_parameter "$Path/cluster" "$(cat "$Home/cluster")"
 }
 

@@ -22,6 +22,8 @@ export interface Ensemble {
 /** What a machine has on its disk: the ensemble that it was set up for, whatever the ensemble says. */
 export interface Disk extends Certified {
   readonly ensemble: string;
+  /** Of its group's parameters; absent: the ensemble's. */
+  readonly path?: string;
   /** Its own name in it. */
   readonly name: string;
   /** The boot script has come to its good end: it is not run again. */
@@ -37,6 +39,8 @@ export interface Ensembles {
   settle(): void;
   /** The ensemble that lives under a path now, by the id that is written there. */
   byId(id: string | undefined): Ensemble | undefined;
+  /** The ensemble that serves at one of these addresses. */
+  at(addresses: readonly string[]): Ensemble | undefined;
   diskOf(instance: string): Disk | undefined;
   setUp(instance: string, disk: Disk): void;
   /** What it has on its disk is moved aside. */
@@ -105,6 +109,13 @@ export const ensembles = (site: Site, software: string, times: ElectionTimes): E
     site,
     settle,
     byId,
+    at: (addresses) => {
+      settle();
+      return all.find(
+        (it) =>
+          decides(it) && it.members.some((member) => addresses.includes(member.address) && isThere(member)),
+      );
+    },
     diskOf: (instance) => disks[instance],
     setUp: (instance, disk) => {
       disks[instance] = disk;

@@ -1,5 +1,6 @@
 import { certify, warningOf } from './certificates.js';
 import { decides, type Ensemble, ensembles, leads, type Member } from './ensembles.js';
+import { adopt, letsLeave } from './joined.js';
 import { comeBack, stopsMember } from './kept-members.js';
 import { type ElectionTimes, majorityOf } from './leadership.js';
 import {
@@ -68,6 +69,7 @@ export const etcdModel = (site: Site): SoftwareModel => {
   const boot = async (run: Boot): Promise<void> => {
     const { machine, software } = run;
     const { Path: path = '', DataDir = '' } = software.settings;
+    await adopt(site, run, world.at);
     await comeBack(world, run, { folder: DataDir, startMs: TIMES.startMs, limitMs: JOIN_LIMIT_MS });
     return retryBoot(site, run, JOIN_LIMIT_MS, async () => {
       if (world.diskOf(machine.id)?.done) return 'done';
@@ -212,6 +214,7 @@ export const etcdModel = (site: Site): SoftwareModel => {
       'etcd-look': look,
       'etcd-drain': drain,
       'etcd-stop': stopsMember(world),
+      'etcd-leave': letsLeave(world),
       'etcd-tidy': tidy,
       'etcd-recover': recover,
       'etcd-backup': save,

@@ -1,6 +1,7 @@
 import { type Certified, certify, warningOf } from './certificates.js';
 import { volumeUnder } from './disks.js';
 import { GALERA_TIMES, type Galera, galeraTruth, isPrimary, settleGalera } from './galera-state.js';
+import { adopt } from './joined.js';
 import {
   type AnswerDocument,
   type Boot,
@@ -92,7 +93,12 @@ export const galeraModel = (site: Site): SoftwareModel => {
     return one?.instance === id ? one.galera : undefined;
   };
 
-  const boot = (run: Boot): Promise<void> => {
+  const boot = async (run: Boot): Promise<void> => {
+    await adopt(site, run, (old) =>
+      all.find(({ members }) =>
+        members.some((it) => old.includes(it.address) && site.isReachable(it.instance)),
+      ),
+    );
     const { machine } = run;
     const { Path: path = '' } = run.software.settings;
     const volume = volumeUnder(machine.disks, DATA_FOLDER);
@@ -206,6 +212,7 @@ export const galeraModel = (site: Site): SoftwareModel => {
     documents: {
       'mysql-look': look,
       'mysql-drain': drain,
+      'mysql-leave': (machine) => drain(machine, { Majority: '0' }),
       'mysql-recover': recover,
       'mysql-backup': save,
       'mysql-restore': load,

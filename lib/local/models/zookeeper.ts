@@ -1,5 +1,6 @@
 import { certify, warningOf } from './certificates.js';
 import { decides, type Ensemble, ensembles, leads, type Member } from './ensembles.js';
+import { adopt, letsLeave } from './joined.js';
 import { comeBack, stopsMember } from './kept-members.js';
 import { type ElectionTimes, majorityOf } from './leadership.js';
 import {
@@ -71,6 +72,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       if (!decides(ensemble)) throw new Error('no server serves');
       world.setUp(machine.id, {
         ensemble: ensemble.id,
+        path: run.software.settings.Path ?? ensemble.path,
         name,
         done: false,
         ...(await certify(site, run, false)),
@@ -85,6 +87,10 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
   const boot = async (run: Boot): Promise<void> => {
     const { machine, software } = run;
     const { Path: path = '', Addresses = '', DataDir = '' } = software.settings;
+    await adopt(site, run, (old) => {
+      const running = world.at(old);
+      return running && { id: running.id, ids: running.members };
+    });
     await comeBack(world, run, {
       folder: DataDir,
       startMs: TIMES.startMs,
@@ -116,7 +122,8 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
   const serverOn = (machine: Machine, path: string | undefined) => {
     const disk = world.diskOf(machine.id);
     const ensemble = world.homeOf(machine.id);
-    if (disk === undefined || ensemble === undefined || ensemble.path !== path) return undefined;
+    if (disk === undefined || ensemble === undefined || (disk.path ?? ensemble.path) !== path)
+      return undefined;
     const serves = site.isUp(machine.id) && !disk.stopped && decides(ensemble);
     const votes = ensemble.members.some(({ instance, votes: has }) => instance === machine.id && has);
     return { disk, ensemble, serves, mode: modeOf(ensemble, disk.name, votes) };
@@ -210,6 +217,7 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       'zookeeper-look': look,
       'zookeeper-drain': drain,
       'zookeeper-stop': stopsMember(world),
+      'zookeeper-leave': letsLeave(world),
       'zookeeper-tidy': tidy,
       'zookeeper-recover': recover,
       'zookeeper-backup': save,

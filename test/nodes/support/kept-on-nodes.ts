@@ -1,121 +1,97 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { groupId } from '../../../lib/core/ids.js';
-import type { Json } from '../../../lib/core/json.js';
-import { pets } from '../../support/scenario-specs.js';
+import { fetchCertificate } from './clients.js';
+import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
-import { fetchCertificate, launchClient } from './etcd-client.js';
-import { nodeProfile } from './node-profile.js';
-import { type RealWorld, startRealWorld } from './real-world.js';
+import type { Software } from './software.js';
 
-const ADDRESSES = ['10.0.1.20', '10.0.1.21', '10.0.1.22'] as const;
-const ID = 'kept';
 const MEGABYTES = 60;
+const [FIRST] = ADDRESSES;
 
-/** A cluster with its members' data on volumes; scripts run on a client, beside the members. */
-export interface KeptCluster {
-  readonly flavor: string;
-  /** Clients need its certificate. */
-  readonly encrypted?: true;
-  readonly properties?: Readonly<Record<string, Json>>;
-  readonly mount: string;
-  /** Stores so much. */
-  fill(addresses: readonly string[], megabytes: number): string;
-  /** Stores one number after the other while there is no /srv/stop, and appends those that are acknowledged to /srv/acknowledged. */
-  writer(addresses: readonly string[]): string;
-  /** Prints the numbers that are stored, a line each. */
-  keys(addresses: readonly string[]): string;
-  /** Prints what the cluster calls its members, a line each. */
-  members(addresses: readonly string[]): string;
-  readonly programs: readonly string[];
-}
+/** As if the member's certificates had run out. A ZooKeeper server is told a time at which it is the turn of the first. */
+const RENEW = `cd /var/lib/holdfast/tls; for file in own.crt peer.crt; do [ ! -e $file ] || : >$file; done
+  /usr/local/lib/holdfast/certificates privately certify && /usr/local/lib/holdfast/certificates retry 60 take_renewed 0`;
 
-/** Rolls all members with their disks under a writer, and measures what one that comes back costs beside one that copies everything. */
-export const keptOnNodes = (cluster: KeptCluster): void =>
-  describeOnNodes(`${cluster.flavor} with its disks`, () => {
-    let world: RealWorld;
-    let client: string;
-    const seen: string[] = [];
-    const outside = async (script: string, timeoutMs = 60_000) => {
-      const { exitCode, stdout, stderr } = await world.exec(client, script, timeoutMs);
-      if (exitCode !== 0) throw new Error(`${script.slice(0, 200)}: ${exitCode} ${stderr}`);
-      return stdout.trim();
-    };
-    const group = (InstanceType: string) =>
-      pets(ID, ADDRESSES, {
-        plugin: cluster.flavor,
-        flavor: cluster.properties ?? {},
-        run: { InstanceType, ...nodeProfile(ID, 'member') },
-        instance: { Volumes: { data: { Mount: cluster.mount, Ebs: { VolumeSize: 2 } } } },
-        properties: { Repair: { Grace: '45s' }, Updating: { HealthTimeout: '4m' } },
-      });
-    const idAt = (address: string) =>
-      world.members(ID).find(({ privateIp }) => privateIp === address)?.id ?? '';
-    const members = () => outside(cluster.members(ADDRESSES));
-    const received = async (id: string) =>
-      Number((await world.exec(id, 'cat /sys/class/net/eth0/statistics/rx_bytes')).stdout);
-    /** Ends the first member, and tells how long its successor took and what it received. */
-    const replace = async (what: string, meanwhile: () => Promise<unknown>) => {
-      const [address] = ADDRESSES;
-      const before = idAt(address);
-      world.terminate(before);
-      await world.until('it is gone', () => idAt(address) !== before, 60);
+/** An encrypted cluster with its members' data on volumes: rolled under a writer, replaced one by one, and all at once. */
+export const keptOnNodes = (software: Software): void => {
+  const title = `${software.flavor} with its disks`;
+  describeOnNodes(title, () => {
+    let cluster: ClusterInUse;
+    const members = () => cluster.lines(software.members(ADDRESSES, 'encrypted'));
+    /** Ends members, and tells how long their successors took and what that of the first received. */
+    const replace = async (what: string, addresses: readonly string[], meanwhile = async () => {}) => {
+      const { world, idAt, on, seen } = cluster;
+      const before = addresses.map(idAt);
+      for (const id of before) world.terminate(id);
       await meanwhile();
-      await world.until('its successor', () => !['', before].includes(idAt(address)), 120);
-      const from = Date.now();
-      await world.settle(ID, 300);
-      const megabytes = (await received(idAt(address))) / 1e6;
-      seen.push(`${what}: ${((Date.now() - from) / 1000).toFixed(1)} s, ${megabytes.toFixed(1)} MB received`);
+      await world.until(
+        'successors',
+        () => addresses.every((it) => !['', ...before].includes(idAt(it))),
+        120,
+      );
+      const seconds = await world.settle(ID, 300);
+      const megabytes = Number(await on(idAt(FIRST), 'cat /sys/class/net/eth0/statistics/rx_bytes')) / 1e6;
+      seen.push(`${what}: ${seconds.toFixed(1)} s, ${megabytes.toFixed(1)} MB received`);
       return megabytes;
     };
 
     beforeAll(async () => {
-      world = await startRealWorld();
-      client = await launchClient(world, ID);
+      cluster = await clusterInUse(software, title);
+      await cluster.declare('formed', { disks: true });
+      await fetchCertificate(cluster.world, cluster.client, ID);
+      await cluster.setUp(cluster.idAt(FIRST));
+      await cluster.outside(software.fill(ADDRESSES, MEGABYTES), 300_000);
     });
-    afterAll(async () => {
-      process.stderr.write(`${cluster.flavor} with its disks\n  ${seen.join('\n  ')}\n`);
-      await world?.stop();
+    afterAll(() => cluster?.stop());
+
+    it('takes no client in the clear, and no client for a member', async () => {
+      expect(await members()).toHaveLength(3);
+      expect(await cluster.lines(software.members(ADDRESSES, 'clear'))).toEqual([]);
+      await expect(cluster.outside(software.intrude(FIRST))).rejects.toThrow('member-of-');
+    });
+
+    it('shows a renewed certificate, on the same instance', async () => {
+      const { world, lines, on, idAt } = cluster;
+      const serial = async () =>
+        (await lines(`${software.tls(FIRST)} </dev/null | openssl x509 -noout -serial`))[0];
+      const [before, member] = [await serial(), idAt(FIRST)];
+      expect(before).toMatch(/^serial=/);
+      await on(member, RENEW);
+      await world.until('another certificate', async () => ![before, undefined].includes(await serial()), 60);
+      await world.until('it serves', async () => (await members()).length === 3, 60);
+      expect(idAt(FIRST)).toBe(member);
     });
 
     it('rolls all members, which stay who they are, and loses no write that it has acknowledged', async () => {
-      await world.commit(group('t3.small'));
-      seen.push(`formed: ${(await world.settle(ID, 300)).toFixed(1)} s`);
-      if (cluster.encrypted) await fetchCertificate(world, client, ID);
-      await outside(cluster.fill(ADDRESSES, MEGABYTES), 300_000);
+      const { world } = cluster;
       const before = await members();
-      const machines = world.members(ID).map(({ id }) => id);
-      const writer = `${cluster.writer(ADDRESSES)}\ntouch /srv/stopped`;
-      await world.exec(client, `(${writer}) </dev/null >/dev/null 2>&1 &`);
       await world.until(
         'volumes that hold data',
         async () => (await world.store.read(groupId(ID)))?.volumes?.every(({ current }) => current) ?? false,
         120,
       );
-      await world.commit(group('t3.medium'));
-      seen.push(`rolled under writes: ${(await world.settle(ID, 600)).toFixed(1)} s`);
-      await outside('touch /srv/stop');
-      await world.until('the last write', async () => (await outside('ls /srv')).includes('stopped'), 30);
-      expect(world.members(ID).filter(({ id }) => machines.includes(id))).toEqual([]);
-      expect(await members()).toBe(before);
-      const stored = new Set((await outside(cluster.keys(ADDRESSES))).split('\n'));
-      const acknowledged = (await outside('cat /srv/acknowledged')).split('\n');
-      seen.push(`writes acknowledged: ${acknowledged.length}`);
-      expect(acknowledged.filter((n) => !stored.has(n))).toEqual([]);
+      await cluster.underWrites('encrypted', () =>
+        cluster.declare('rolled under writes', { disks: true, InstanceType: 't3.medium' }),
+      );
+      expect(await members()).toEqual(before);
+    });
+
+    it('goes on by itself when all members were terminated at once', async () => {
+      await replace('all came back with their disks', ADDRESSES);
+      await cluster.expectNothingLost('encrypted');
     });
 
     it('catches up with its disk, and copies everything without', async () => {
-      const caughtUp = await replace('came back with its disk', async () => {});
-      const copied = await replace('joined as a new member', async () => {
+      const { world } = cluster;
+      const caughtUp = await replace('came back with its disk', [FIRST]);
+      const copied = await replace('joined as a new member', [FIRST], async () => {
         const lost = world.cloud.ec2
           .volumes()
-          .find(({ tags, state }) => tags['infrakit.logical_id'] === ADDRESSES[0] && state !== 'deleted');
+          .find(({ tags, state }) => tags['infrakit.logical_id'] === FIRST && state !== 'deleted');
         world.cloud.ec2.others.deleteVolume(lost?.id ?? '');
         await world.insist('Volume.Forget', { ID, Volume: lost?.id ?? '' }, 60);
       });
       expect(caughtUp).toBeLessThan(copied / 2);
     });
-
-    it('had nothing go wrong by itself, and asked for nothing that its role denies', () => {
-      expect([world.problems, world.denials]).toEqual([[], []]);
-    });
-  }, [...cluster.programs, 'losetup', 'mkfs.ext4']);
+  }, [...software.programs, 'losetup', 'mkfs.ext4']);
+};

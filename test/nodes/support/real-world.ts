@@ -76,6 +76,8 @@ export interface RealWorld {
 }
 
 const TIMING = { bootMs: 100, checksMs: 300, shuttingDownMs: 300, stoppingMs: 300, tagsFadeMs: 2_000 };
+/** Nothing lives long enough here for Java's optimising compiler to pay. */
+const ENVIRONMENT = { JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
 const LOOK_AGAIN_MS = 250;
 const INSIST_MS = 1_000;
 /** Longer than a node takes. */
@@ -132,7 +134,14 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     sent += 1;
     return loseEvery !== undefined && sent % loseEvery === 0;
   };
-  const nodes = await startRealNodes({ cloud, impairedMs: 2_000, ...forNodes, commandLost, onError });
+  const nodes = await startRealNodes({
+    cloud,
+    impairedMs: 2_000,
+    ...forNodes,
+    environment: { ...ENVIRONMENT, ...forNodes.environment },
+    commandLost,
+    onError,
+  });
   cloud.ssm.useNodes(nodes);
   const store = dynamoGroupStore({ client: cloud.clients('observer').dynamo, table: plane.table });
   let stopped = false;

@@ -30,7 +30,10 @@ export const keptMembers = ({ name, mount, flavor = {} }: Software) => {
       properties: { Repair: { Grace: '2m' } },
     });
   const truth = (world: World) => clusterOf(world, name);
-  const names = (world: World) => truth(world).members.map((member) => member.name);
+  const names = (world: World) =>
+    truth(world)
+      .members.map((member) => member.name)
+      .sort();
   const formed = async (world: World): Promise<readonly string[]> => {
     await world.commit(spec());
     await world.settle(ID, 3_600);

@@ -1,0 +1,54 @@
+import { InvalidInputError, RefusedError, UnansweredError } from '../../core/errors.js';
+import { declaredSize } from '../../core/group-spec.js';
+import { quoted } from '../../core/schema-issues.js';
+import type { NodeTask } from '../../ports/flavor.js';
+import type { Params, Result } from '../api-types.js';
+import { flavorContext } from '../health/ask-flavor.js';
+import { oldMembers } from '../health/ended-cluster.js';
+import type { Invocation, Runtime } from '../runtime.js';
+import { type Cluster, clusterOf, run, toldAndWoken } from './recover.js';
+
+/** Checked here, so that a mistake costs nothing; the quorum is for the members to check, right before. */
+export const retire = async (
+  runtime: Runtime,
+  params: Params<'Flavor.Retire'>,
+): Promise<Result<'Flavor.Retire'>> => {
+  const { ID, Address, Confirm } = params;
+  if (Confirm !== ID) {
+    const message = `${quoted(Confirm)} is not the group: give "${ID}" to confirm that a member leaves its cluster`;
+    throw new InvalidInputError([{ path: 'Confirm', message }]);
+  }
+  taskOf(await clusterOf(runtime, ID), Address);
+  return (await runtime.functions.call('reconcile', { retire: params })) as Result<'Flavor.Retire'>;
+};
+
+/** Reconcile's side of `Flavor.Retire`. */
+export const retireNow = async (
+  runtime: Runtime,
+  { ID, Address }: Params<'Flavor.Retire'>,
+  invocation: Invocation,
+): Promise<Result<'Flavor.Retire'>> => {
+  const cluster = await clusterOf(runtime, ID);
+  if (!(await run(cluster, taskOf(cluster, Address), undefined, invocation)))
+    throw new UnansweredError(`${Address} has not left yet: ask again`);
+  await toldAndWoken(cluster, 'cluster.retired', `${Address} has left the cluster, asked for by a user`);
+  return { ID, Address };
+};
+
+const taskOf = ({ runtime, group, revision, flavor, records }: Cluster, address: string): NodeTask => {
+  const { spec } = revision;
+  const old = oldMembers(runtime, spec);
+  if (!old.includes(address))
+    throw new RefusedError(
+      `${quoted(address)} is not in Join of group "${group.id}", which names ${old.join(', ') || 'nobody'}`,
+    );
+  const healthy = records.filter(({ health, state }) => health === 'healthy' && state === 'running').length;
+  const declared = declaredSize(spec.allocation);
+  if (healthy < declared || group.orders.length > 0)
+    throw new RefusedError(
+      `group "${group.id}" has not converged, ${healthy} of ${declared} are healthy: ask again after "holdfast group wait ${group.id}"`,
+    );
+  const task = flavor.retire?.(spec.flavor.properties, flavorContext(runtime, revision), address);
+  if (task !== undefined) return task;
+  throw new RefusedError(`a member of this cluster leaves when its server is stopped: do that on ${address}`);
+};

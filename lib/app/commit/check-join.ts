@@ -1,0 +1,25 @@
+import type { GroupSpec } from '../../core/group-spec.js';
+import type { Issue } from '../../core/issue.js';
+import { oldMembers } from '../health/ended-cluster.js';
+import type { Runtime } from '../runtime.js';
+import type { Origin } from './origin.js';
+
+/** What it means that `Join` comes or goes. Two clusters cannot be made one. */
+export const checkJoin = (
+  runtime: Pick<Runtime, 'flavors'>,
+  before: GroupSpec | undefined,
+  spec: GroupSpec,
+  origin: Origin,
+): { readonly says: readonly string[]; readonly issues: readonly Issue[] } => {
+  const was = before === undefined ? [] : oldMembers(runtime, before);
+  const becomes = oldMembers(runtime, spec);
+  if (was.length > 0 && becomes.length === 0) {
+    const words = `Join ends: ${was.join(', ')} must have left the cluster, or they lose their quorum when the group is destroyed`;
+    return { says: [words], issues: [] };
+  }
+  if (was.length > 0 || becomes.length === 0 || origin.name === 'rollback') return { says: [], issues: [] };
+  if (before === undefined)
+    return { says: [`Joins the cluster of ${becomes.join(', ')}, and founds none`], issues: [] };
+  const message = 'cannot get Join: the group has members of its own already. Declare a new group that joins';
+  return { says: [], issues: [{ path: 'Properties.Flavor', message }] };
+};

@@ -1,0 +1,29 @@
+import { camelFields } from '../camel.js';
+import type { Command } from '../command.js';
+import { confirmByName } from '../confirm.js';
+
+export const retire: Command = {
+  name: 'retire',
+  summary: 'take an old member out of the cluster that a group has joined',
+  words: [
+    { name: 'GROUP', help: 'the group that has joined the cluster' },
+    { name: 'ADDRESS', help: 'the old member, as Join names it' },
+  ],
+  flags: [{ flags: '--confirm <group>', help: "the group's name once more, instead of typing it" }],
+  examples: ['holdfast flavor retire kv 10.0.1.5'],
+  run: async (context, given) => {
+    const [group, address] = [given.word(0), given.word(1)];
+    const target = await context.targetToChange();
+    await confirmByName(
+      context,
+      group,
+      given.text('confirm'),
+      `on ${target.name}, ${address} will leave the cluster; its clients have to use other members`,
+    );
+    const done = await target.call('Flavor.Retire', { ID: group, Address: address, Confirm: group });
+    return {
+      text: `${done.Address} has left the cluster of ${done.ID}. Its machine can be turned off.`,
+      json: camelFields(done),
+    };
+  },
+};

@@ -1,0 +1,71 @@
+import * as z from 'zod';
+import type { Allocation } from '../../core/group-spec.js';
+import { isIpv4 } from '../../core/ip-range.js';
+import type { Issue } from '../../core/issue.js';
+import { isJsonObject, type Json } from '../../core/json.js';
+import { quoted } from '../../core/schema-issues.js';
+import type { FlavorContext, FlavorMember, NodeDocument, NodeTask } from '../../ports/flavor.js';
+import { ADDRESS_PATTERN } from './boot-script.js';
+import { addressesOf, type clusterCommands } from './cluster.js';
+
+const MOST = 15;
+
+export const joinSchema = z
+  .array(z.string().refine(isIpv4, 'must be a private IPv4 address, such as "10.0.1.5"'))
+  .min(1)
+  .max(MOST)
+  .meta({
+    description:
+      'Private addresses of all members of a cluster that runs already: the group joins it, and founds none',
+    absent: 'the group founds its cluster',
+    examples: [['10.0.1.5', '10.0.2.5', '10.0.3.5']],
+  })
+  .optional();
+
+/** None where they are no good. */
+export const joinsOf = (properties: Json): readonly string[] =>
+  joinSchema.safeParse(isJsonObject(properties) ? properties.Join : undefined).data ?? [];
+
+export const joinIssues = (properties: Json, allocation: Allocation): readonly Issue[] =>
+  joinsOf(properties).flatMap((address, index) =>
+    addressesOf(allocation).includes(address)
+      ? [
+          {
+            path: `Join[${index}]`,
+            message: `${quoted(address)} is one of the LogicalIDs: give new members addresses of their own`,
+          },
+        ]
+      : [],
+  );
+
+const ADDRESS = ADDRESS_PATTERN.slice(1, -1);
+
+/** Of the documents by which a member leaves a cluster that was joined, beside `Path`. */
+export const LEAVE_PARAMETERS: NodeDocument['parameters'] = {
+  Leaving: { description: 'Address of the member that leaves', pattern: ADDRESS_PATTERN },
+  Old: {
+    description: 'Addresses of the members that were there before, with a space between two',
+    pattern: `^${ADDRESS}(?: ${ADDRESS})*$`,
+  },
+};
+
+/** The tasks of such a document. */
+export const leaving = (command: ReturnType<typeof clusterCommands>, document: string) => {
+  const task = (
+    on: NodeTask['on'],
+    properties: Json,
+    context: FlavorContext,
+    Leaving: string | undefined,
+  ): NodeTask | undefined => {
+    const Old = joinsOf(properties).join(' ');
+    if (Old === '' || Leaving === undefined) return undefined;
+    return { on, command: command(document, properties, context, { Leaving, Old }) };
+  };
+  return {
+    oldMember: (properties: Json, context: FlavorContext, address: string) =>
+      task('others', properties, context, address),
+    /** Members that end with their group would be missing in the quorum of the old ones. */
+    withGroup: (properties: Json, context: FlavorContext, { privateIp, logicalId }: FlavorMember) =>
+      task('itself', properties, context, privateIp ?? logicalId),
+  };
+};

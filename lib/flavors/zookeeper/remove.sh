@@ -1,0 +1,32 @@
+# How the server at ADDRESS leaves the configuration, THROUGH another one.
+refuse() { say "$*"; exit 65; }
+
+# read_list ADDRESS THROUGH: sets `list` and the `leaving` one's id in it, if it has one.
+read_list() {
+  list=$(servers "$2")
+  [ -n "$list" ] || refuse 'does not serve, so that nothing can be said about its quorum'
+  leaving=$(awk -v address="$1" '$2 == address { print $1 }' <<<"$list")
+}
+
+# keep_out INSTANCE ADDRESS THROUGH: one that is about to join must not, since it would be counted on when it is gone. It may have begun
+# to, for so long.
+keep_out() {
+  retry 30 put_parameter "$Path/ids/$1" leaving String || { say "cannot tell $1 not to join"; exit 1; }
+  sleep 21
+  read_list "$2" "$3"
+}
+
+# take_out ADDRESS THROUGH LEAST: by the list that was read, while a majority of those left serves, and no fewer than LEAST.
+take_out() {
+  local voters voter serving=0 majority
+  [ -n "$leaving" ] || { say "$1 is not in the configuration"; return 0; }
+  voters=$(awk -v address="$1" '$2 != address && $3 == "participant" { print $2 }' <<<"$list")
+  for voter in $voters; do
+    case $(mode "$voter") in leader | follower) serving=$((serving + 1)) ;; esac
+  done
+  majority=$(($(grep -c . <<<"$voters") / 2 + 1))
+  [ "$majority" -ge "$3" ] || majority=$3
+  [ "$serving" -ge "$majority" ] || refuse "without $1 $serving would serve, fewer than the majority of $majority"
+  retry 90 removed "$2" "$leaving" || { say "cannot take server $leaving ($1) out of the configuration"; return 1; }
+  say "took server $leaving ($1) out of the configuration"
+}

@@ -1,0 +1,56 @@
+import { spawnSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { shellFile } from '../../lib/flavors/shell-file.js';
+
+const RETURN = shellFile(import.meta.url, '../../lib/flavors/mysql/return.sh');
+
+interface Found {
+  /** What the first and the third member have told. */
+  readonly told?: readonly [string, string];
+  readonly cluster?: string;
+  readonly othersAnswer?: boolean;
+  readonly grastate?: string;
+}
+
+/** What the second of three members does, whose disk has cluster `c1` up to write 10. */
+const back = ({
+  told = ['-', '-'],
+  cluster = 'c1',
+  othersAnswer = false,
+  grastate = 'uuid: c1\nseqno: 10',
+}: Found) => {
+  const input = `${RETURN}
+    Data=$(mktemp -d) || exit; trap 'rm -r "$Data"' EXIT
+    Belongs=$Data/belongs Waits=$Data/waits Path=p Address=10.0.0.2 Peers=10.0.0.1,10.0.0.2,10.0.0.3 Started='' Told=''
+    echo c1 >"$Belongs"; echo '${grastate}' >"$Data/grastate.dat"
+    declare -A Known=([p/cluster]=${cluster} [p/ids/10.0.0.1]='${told[0]}' [p/ids/10.0.0.3]='${told[1]}')
+    lookup() { echo "\${Known[$1]}"; }
+    put_parameter() { Known[$1]=$2; }
+    galera_recovery() { echo --wsrep_start_position=c1:12,0-1-5; }
+    others_answer() { ${othersAnswer}; }
+    for name in is_synced sql; do eval "$name() { false; }"; done
+    for name in is_down say install make_data belong; do eval "$name() { :; }"; done
+    for name in withdraw start found set_aside; do eval "$name() { echo $name; }"; done
+    is_back`;
+  const { stdout, stderr } = spawnSync('bash', ['-s'], { input, encoding: 'utf8' });
+  return `${stdout}${stderr}`.trim().replaceAll('\n', ' ');
+};
+
+it.each<[string, Found, string]>([
+  ['joins those who serve', { othersAnswer: true, told: ['c1 1', 'c1 1'] }, 'withdraw start'],
+  ['begins when it is furthest', { told: ['c1 9', 'c1 10'] }, 'withdraw found'],
+  [
+    'asks InnoDB after a crash',
+    { told: ['c1 11', 'c1 11'], grastate: 'uuid: c1\nseqno: -1' },
+    'withdraw found',
+  ],
+  ['leaves it to one that is further', { told: ['c1 9', 'c1 11'] }, ''],
+  ['leaves it to the first of equals', { told: ['c1 10', 'c1 9'] }, ''],
+  ['waits for one that has not told', { told: ['c1 9', '-'] }, ''],
+  ['believes nothing that was told of another cluster', { told: ['c1 9', 'c0 9'] }, ''],
+  ['never begins with half a copy', { told: ['c1 1', 'c1 1'], grastate: 'uuid: 0000\nseqno: -1' }, ''],
+  ['moves data aside that is from before a recovery', { cluster: 'c1-5', othersAnswer: true }, 'set_aside'],
+  ['keeps such data in place while nobody serves', { cluster: 'c1-5' }, ''],
+])('a Galera member with its disk %s', (_, found, expected) => {
+  expect(back(found)).toBe(expected);
+});

@@ -1,0 +1,5 @@
+import { encryptingOnNodes } from '../support/encrypting-on-nodes.js';
+import { ZOOKEEPER } from '../support/software.js';
+
+encryptingOnNodes(ZOOKEEPER, false);
+encryptingOnNodes(ZOOKEEPER, true);

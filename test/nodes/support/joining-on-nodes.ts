@@ -1,0 +1,71 @@
+import { PutParameterCommand } from '@aws-sdk/client-ssm';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { groupId } from '../../../lib/core/ids.js';
+import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
+import { describeOnNodes } from './describe-on-nodes.js';
+import { STACK } from './real-world.js';
+import { GALERA, PASSWORD, type Software, ZOOKEEPER } from './software.js';
+
+const OLD = ['10.0.1.5', '10.0.1.6', '10.0.1.7'];
+
+/** A group takes over a cluster that was set up by hand, as docs/join.md says. */
+export const joiningOnNodes = (software: Software): void => {
+  const title = `${software.flavor} that runs already`;
+  describeOnNodes(
+    title,
+    () => {
+      let cluster: ClusterInUse;
+      const machines = new Map<string, string>();
+      const members = (at: readonly string[]) => cluster.lines(software.members(at, 'clear'));
+      const join = async () => {
+        const Name = `/holdfast/${STACK}/${ID}/manager-token`;
+        const password = new PutParameterCommand({ Name, Value: PASSWORD, Type: 'SecureString' });
+        if (software === ZOOKEEPER) await cluster.world.cloud.clients('user').ssm.send(password);
+        await cluster.declare('joined', { flavor: { Join: OLD } });
+        expect(await members(OLD)).toHaveLength(6);
+      };
+
+      beforeAll(async () => {
+        cluster = await clusterInUse(software, title);
+        const { cloud, until } = cluster.world;
+        for (const privateIp of OLD) {
+          const id = cloud.ec2.others.launchForeign({ tags: {}, userData: '', privateIp });
+          machines.set(privateIp, id);
+          await until('a machine', () => cloud.ec2.instance(id)?.state === 'running', 20);
+          await cluster.on(id, software.byHand(privateIp, OLD), 300_000);
+        }
+        await cluster.setUp([...machines.values()][0] ?? '');
+      });
+      afterAll(() => cluster?.stop());
+
+      it('is as it was when the group that has joined it is destroyed', async () => {
+        const { world } = cluster;
+        const isGone = async () => (await world.store.read(groupId(ID)))?.watch === 'destroyed';
+        await cluster.underWrites(
+          'clear',
+          async () => {
+            await join();
+            await world.api('Group.Destroy', { ID });
+            await world.until('it is destroyed', isGone, 200);
+          },
+          OLD,
+        );
+        expect(await members(OLD)).toHaveLength(3);
+      });
+
+      it('goes on without its old members, and loses no write that it has acknowledged', async () => {
+        const { world } = cluster;
+        await cluster.underWrites('clear', join, OLD);
+        await cluster.underWrites('clear', async () => {
+          for (const [Address, id] of machines) {
+            if (software === GALERA) await cluster.on(id, 'mariadb-admin shutdown');
+            else await world.insist('Flavor.Retire', { ID, Address, Confirm: ID }, 60);
+            world.terminate(id);
+          }
+        });
+        expect(await members(ADDRESSES)).toHaveLength(3);
+      });
+    },
+    software.programs,
+  );
+};

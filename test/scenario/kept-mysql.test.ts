@@ -1,0 +1,3 @@
+import { keptMembers } from './stories/kept-members.js';
+
+keptMembers({ name: 'mysql', mount: '/var/lib/mysql', flavor: { Cluster: 'members' } });
