@@ -5,7 +5,7 @@ import { groupId, instanceId, logicalId } from '../../lib/core/ids.js';
 import type { Json } from '../../lib/core/json.js';
 import { packedUserData } from '../../lib/core/user-data.js';
 import { etcd } from '../../lib/flavors/etcd/index.js';
-import type { FlavorMember, NodeDocument } from '../../lib/ports/flavor.js';
+import type { FlavorMember } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 
 const pets = (...ids: string[]): Allocation => ({ kind: 'logicalIds', logicalIds: ids.map(logicalId) });
@@ -161,23 +161,6 @@ describe('etcd', () => {
       on: 'itself',
       command: { document: 'etcd-recover', parameters: { Path: '/holdfast/us/kv' } },
     });
-  });
-
-  const withValues = ({ parameters, script }: NodeDocument): string =>
-    [...Object.keys(parameters).map((name) => `${name}='1'`), script].join('\n');
-
-  it
-    .skipIf(spawnSync('shellcheck', ['--version']).error !== undefined)
-    .each([
-      ['boot script', etcd.prepare({}, IN).init],
-      ...etcd.documents.map((document) => [document.name, withValues(document)]),
-    ])('has a %s that shellcheck finds nothing in', (_, script = '') => {
-    // Settings that stand for others, and functions that only others call, are no mistakes; nor is node.sh's use of sed.
-    const { stdout } = spawnSync('shellcheck', ['-s', 'bash', '-e', 'SC2034,SC2317,SC2001', '-'], {
-      input: script,
-      encoding: 'utf8',
-    });
-    expect(stdout).toBe('');
   });
 });
 

@@ -8,6 +8,7 @@ import { shellFile } from '../../lib/flavors/shell-file.js';
 const SCRIPTS = [
   'node/node.sh',
   'node/kept.sh',
+  'node/certificates.sh',
   'zookeeper/member.sh',
   'zookeeper/supervise.sh',
   'zookeeper/return.sh',

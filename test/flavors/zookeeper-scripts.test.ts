@@ -5,7 +5,13 @@ import { shellFile } from '../../lib/flavors/shell-file.js';
 import { thoroughly } from '../support/thorough.js';
 
 const file = (name: string) => shellFile(import.meta.url, `../../lib/flavors/${name}`);
-const FUNCTIONS = [file('node/node.sh'), file('zookeeper/member.sh')];
+const FUNCTIONS = [
+  'node/node.sh',
+  'node/lookup.sh',
+  'node/certificates.sh',
+  'zookeeper/member.sh',
+  'zookeeper/remove.sh',
+].map(file);
 const BOOT = file('zookeeper/boot.sh');
 
 /** One function of the boot script, by itself. */
@@ -202,8 +208,8 @@ describe('a ZooKeeper server that joins', () => {
     run(
       `Path=/holdfast/us/zk Server=${id} Address=10.0.0.${id} Addresses='10.0.0.1 10.0.0.2 10.0.0.3'`,
       ...FUNCTIONS,
-      ...['entry', 'peer', 'prepare_join'].map((name) =>
-        name === 'entry' ? (/^entry\(\) .*$/m.exec(BOOT)?.[0] ?? '') : functionOf(name),
+      ...['own_entry', 'peer', 'prepare_join'].map((name) =>
+        name === 'own_entry' ? (/^own_entry\(\) .*$/m.exec(BOOT)?.[0] ?? '') : functionOf(name),
       ),
       'write_files() { sed "s/^/file: /"; }',
       worldOf(ensemble),
@@ -241,7 +247,7 @@ describe('a ZooKeeper server that joins', () => {
     const said = run(
       "Path=/holdfast/us/zk Server=3 Address=10.0.0.3 Instance=i-3 Addresses='10.0.0.1 10.0.0.2 10.0.0.3'",
       ...FUNCTIONS,
-      /^entry\(\) .*$/m.exec(BOOT)?.[0] ?? '',
+      /^own_entry\(\) .*$/m.exec(BOOT)?.[0] ?? '',
       functionOf('peer'),
       functionOf('enlisted'),
       worldOf({ servers: { 1: 'follower', 2: 'leader' }, strangers: ['3'], here: '3' }),

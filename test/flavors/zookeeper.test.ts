@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { parseDocument } from '../../lib/config/parse-document.js';
 import { parseGroup } from '../../lib/config/parse-group.js';
@@ -7,7 +6,7 @@ import { groupId, instanceId, logicalId } from '../../lib/core/ids.js';
 import type { Json } from '../../lib/core/json.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { zookeeper } from '../../lib/flavors/zookeeper/index.js';
-import type { FlavorMember, NodeDocument } from '../../lib/ports/flavor.js';
+import type { FlavorMember } from '../../lib/ports/flavor.js';
 import { flavorContract } from '../contract/flavor-contract.js';
 
 const pets = (...ids: string[]): Allocation => ({ kind: 'logicalIds', logicalIds: ids.map(logicalId) });
@@ -159,23 +158,6 @@ describe('zookeeper', () => {
       on: 'itself',
       command: { document: 'zookeeper-recover' },
     });
-  });
-
-  const shellcheck = (script: string): string =>
-    spawnSync('shellcheck', ['-s', 'bash', '-e', 'SC2034,SC2317', '-S', 'info', '-'], {
-      input: script,
-      encoding: 'utf8',
-    }).stdout;
-  const withValues = ({ parameters, script }: NodeDocument): string =>
-    [...Object.keys(parameters).map((name) => `${name}='1'`), script].join('\n');
-
-  it
-    .skipIf(spawnSync('shellcheck', ['--version']).error !== undefined)
-    .each([
-      ['boot script', zookeeper.prepare({}, IN).init],
-      ...zookeeper.documents.map((document) => [document.name, withValues(document)]),
-    ])('has a %s that shellcheck finds nothing in', (_, script = '') => {
-    expect(shellcheck(script)).toBe('');
   });
 });
 

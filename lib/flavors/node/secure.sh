@@ -22,7 +22,7 @@ take_step() {
   for one in ${steps%"$step"*} "$step"; do touch "$Tls/$one"; done
 }
 
-# renew_for_ever: twice a day; each ten minutes while it fails. The flavor's `take_renewed` has its server use what is new.
+# renew_for_ever: twice a day; each ten minutes while it fails. The flavor's `take_renewed SECONDS`, told the time, has its server use what is new.
 renew_for_ever() {
   local next=0
   until [ -e "$Tls/ready" ]; do sleep 1; done
@@ -32,7 +32,7 @@ renew_for_ever() {
       privately certify_all || { say 'cannot renew certificates'; next=$((SECONDS + 600)); }
     fi
     sleep 60
-    take_renewed
+    take_renewed "$(date +%s)"
   done
 }
 

@@ -26,7 +26,7 @@ is_turn() {
   for address in $list; do serves "$address" || return; done
 }
 
-# take_renewed [SECONDS]: ZooKeeper 3.8.0 reads the certificate for clients only when it starts. What supervises it starts it again.
+# take_renewed SECONDS: ZooKeeper 3.8.0 reads the certificate for clients only when it starts. What supervises it starts it again.
 take_renewed() {
-  ! cmp -s "$Tls/own.crt" "$Tls/served.crt" && is_turn "${1:-$(date +%s)}" && serve_own && kill "$(server_pid)"
+  ! cmp -s "$Tls/own.crt" "$Tls/served.crt" && is_turn "$1" && serve_own && kill "$(server_pid)"
 }
