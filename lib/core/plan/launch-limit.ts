@@ -1,3 +1,5 @@
+import type { LogicalId } from '../ids.js';
+import { placesWithData } from '../returning.js';
 import { isRolling } from '../rollout.js';
 import { inBucket, onOrder, type Situation } from './situation.js';
 
@@ -29,4 +31,15 @@ export const limitOf = (situation: Situation): Limit => {
     return { most: pace - underWay, provedOnly: false, why };
   }
   return { most: Number.POSITIVE_INFINITY, provedOnly: false, why: '' };
+};
+
+/** The first of these places, as many as the limit allows. Members of a cluster that have their data come together: none can be healthy alone. */
+export const withinLimit = (
+  { group, revision, backoff, now }: Situation,
+  { most }: Limit,
+  slots: readonly LogicalId[],
+): readonly LogicalId[] => {
+  if (now < backoff.notBefore) return [];
+  const together = placesWithData(group, revision);
+  return slots.filter((slot, index) => index < most || together.has(slot));
 };

@@ -6,7 +6,7 @@ import { type PoolChooser, poolChooser } from './choose-pools.js';
 import { disksForSlot, newVolume } from './disks-for-slot.js';
 import { countOf, heldByCluster, withDataFirst } from './held-by-cluster.js';
 import { lastEndedBySlot, unproved, whatEnded, whyMissing } from './last-ended.js';
-import { limitOf } from './launch-limit.js';
+import { limitOf, withinLimit } from './launch-limit.js';
 import { type LaunchSource, launchSources } from './launch-sources.js';
 import { type Exchange, exchangeToBegin, inMarket, spotFullNow } from './market-mix.js';
 import { poolsForSlot, poolsWithRoom } from './placement.js';
@@ -139,7 +139,11 @@ const launchPets = (situation: Situation): Part => {
   const doubtful = new Set(
     limit.provedOnly ? unproved(situation).map((entry) => entry.member.logicalId) : [],
   );
-  const allowed = empty.filter((slot) => !doubtful.has(slot)).slice(0, Math.max(0, limit.most));
+  const allowed = withinLimit(
+    situation,
+    limit,
+    empty.filter((slot) => !doubtful.has(slot)),
+  );
   const undone: Undone[] = [];
   if (allowed.length < empty.length)
     undone.push(deferred(`launch ${notIn(empty, new Set(allowed)).join(', ')}`, limit.why));

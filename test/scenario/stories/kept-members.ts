@@ -66,8 +66,9 @@ export const keptMembers = ({ name, mount, flavor = {} }: Software) => {
       async (world) => {
         const members = await formed(world);
         for (const id of idsOf(world, ID)) world.others.terminate(id);
-        await world.advance(60);
-        await world.settle(ID, 3_600);
+        await world.advance(90);
+        expect(idsOf(world, ID)).toHaveLength(3);
+        await world.settle(ID, 300);
         expect(names(world)).toEqual(members);
         expect(world.software().clusters()).toHaveLength(1);
       },
