@@ -47,10 +47,11 @@ export const askFlavor = async (
   const { properties } = revision.spec.flavor;
   const context = flavorContext(runtime, revision);
   try {
-    const answer = await answerTo(runtime, flavor.probe(properties, context, members), members);
+    const unheard = new Set<InstanceId>();
+    const answer = await answerTo(runtime, flavor.probe(properties, context, members), members, unheard);
     const cluster = flavor.members(properties, context, answer);
     return {
-      reports: flavor.judge(properties, context, members, answer),
+      reports: withUnheard(flavor.judge(properties, context, members, answer), unheard),
       ...(cluster === undefined ? {} : { cluster }),
       answered: answeredBy(answer),
       ending: endingCertificates(answer),
@@ -67,6 +68,18 @@ export const askFlavor = async (
     };
   }
 };
+
+/** A command that got lost on its way to a node that is Online says nothing of a machine, whatever its flavor (decision 0012). */
+const withUnheard = (
+  reports: FlavorSays['reports'],
+  unheard: ReadonlySet<InstanceId>,
+): FlavorSays['reports'] =>
+  new Map(
+    [...reports].map(([id, report]) => [
+      id,
+      report.health === 'unknown' && unheard.has(id) ? { ...report, unanswered: true } : report,
+    ]),
+  );
 
 export const answeredBy = (answer: ProbeAnswer): ReadonlySet<InstanceId> => {
   if (answer.kind === 'several') return new Set(answer.answers.flatMap((one) => [...answeredBy(one)]));
@@ -91,14 +104,16 @@ export const flavorContext = (
   ...(pins?.prepared === undefined ? {} : { prepared: pins.prepared }),
 });
 
+/** Adds to `unheard` the members about which nodes were asked, and nothing came back. */
 const answerTo = async (
   runtime: Asking,
   probe: Probe,
   members: readonly FlavorMember[],
+  unheard: Set<InstanceId>,
 ): Promise<ProbeAnswer> => {
   if (probe.kind === 'several') {
     const answers: ProbeAnswer[] = [];
-    for (const one of probe.probes) answers.push(await answerTo(runtime, one, members));
+    for (const one of probe.probes) answers.push(await answerTo(runtime, one, members, unheard));
     return { kind: 'several', answers };
   }
   if (probe.kind === 'plugin') return askPlugin(runtime, probe);
@@ -112,6 +127,9 @@ const answerTo = async (
   const byInstance = new Map<InstanceId, NodeOutput>();
   for (const { command, targets } of started.flatMap((one) => one ?? []))
     for (const [id, output] of await outputs(runtime, command, targets)) byInstance.set(id, output);
+  const lost = asked.filter((id) => !byInstance.has(id));
+  if (probe.kind === 'each') for (const id of lost) unheard.add(id);
+  else if (lost.length > 0 && byInstance.size === 0) for (const id of ids) unheard.add(id);
   return { kind: 'output', byInstance };
 };
 
