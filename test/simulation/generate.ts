@@ -8,6 +8,7 @@ import { faultsOf } from './generate-faults.js';
 import { hooksIn } from './generate-hooks.js';
 import { interfacesIn } from './generate-interfaces.js';
 import { hasKept, keptIn } from './generate-kept.js';
+import { lifetimeStory } from './generate-lifetime.js';
 import { episodesOf } from './generate-reports.js';
 import { scalingIn } from './generate-scaling.js';
 import { spotIn } from './generate-spot.js';
@@ -28,7 +29,9 @@ const MINUTE_MS = 60_000;
 const MOST_BETWEEN_MS = 2_000;
 
 /** The story of a seed: who is there, what they want, and what goes wrong, all of it decided beforehand. */
-export const storyOf = (seed: number): Story => {
+export const storyOf = (seed: number): Story => lifetimeStory(seed) ?? shortStory(seed);
+
+const shortStory = (seed: number): Story => {
   const luck = dice(seededRandom(seed * 7919 + 13));
   const models = luck.chance(0.3);
   const casts = castsOf(luck, models);

@@ -9,4 +9,11 @@ export const HOOK_MUTANTS: readonly Mutant[] = [
     replace: 'if (against === null) heard.set',
     rule: 'unanswered',
   },
+  {
+    name: 'wait for a hook for ever',
+    file: 'lib/core/hooks.ts',
+    find: 'const timeout = wait.timeoutSeconds * 1000;',
+    replace: 'const timeout = 1e9;',
+    rule: 'deadline',
+  },
 ];

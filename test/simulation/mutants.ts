@@ -2,6 +2,7 @@ import { ASIDE_MUTANTS } from './mutants-aside.js';
 import { EVACUATION_MUTANTS } from './mutants-evacuation.js';
 import { HOOK_MUTANTS } from './mutants-hooks.js';
 import { VOLUME_MUTANTS } from './mutants-volumes.js';
+import { WARM_MUTANTS } from './mutants-warm.js';
 import type { Rule } from './violation.js';
 
 interface Edit {
@@ -323,6 +324,14 @@ export const MUTANTS: readonly Mutant[] = [
   ...ASIDE_MUTANTS,
   ...EVACUATION_MUTANTS,
   ...HOOK_MUTANTS,
+  ...WARM_MUTANTS,
+  {
+    name: 'end members in the middle of their lifetime',
+    file: 'lib/core/plan/lifetime.ts',
+    find: 'lifetimeSeconds * 1000',
+    replace: 'lifetimeSeconds * 500',
+    rule: 'cause',
+  },
   {
     name: 'replace a pet that has its network interface',
     file: 'lib/core/plan/other-interface.ts',

@@ -7,6 +7,8 @@ import type { MemoryTable } from '../../lib/local/memory-store.js';
 import type { GroupStore } from '../../lib/ports/group-store.js';
 import { type Allowance, allowanceInForce, largestStep, propertiesOf } from './budget.js';
 import { checkMove, checkZones, isLeavingZone } from './evacuation-witness.js';
+import { EARLIEST_END_MS } from './generate-lifetime.js';
+import { checkDeadlines } from './hook-witness.js';
 import { checkBase } from './spot-witness.js';
 import type { Truth } from './truth.js';
 import type { Rule } from './violation.js';
@@ -134,6 +136,7 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       for (const { instance, since } of aside) if (since !== undefined) parts.truth.stoodBy.add(instance);
       if (after.evacuations !== undefined) noteLeaving(after);
       if (before !== undefined && change.orders !== undefined) check({ ...before, aside }, after.orders);
+      if (change.status !== undefined && guard.wake !== undefined) checkDeadlines(after, parts.now(), blame);
       if (change.watch === 'free') parts.truth.free(stack, id);
       note(after);
       return after;
@@ -231,6 +234,8 @@ const checkEnds = (
     const outdated =
       tags['infrakit.config.hash'] !== String(group.configHash) ||
       (group.restartBefore !== undefined && sight.launchedAt < group.restartBefore + SKEW_MS) ||
+      ('Lifetime' in Object(propertiesOf(parts.table, group)) &&
+        parts.now() - sight.launchedAt >= EARLIEST_END_MS) ||
       isElsewhere(propertiesOf(parts.table, group), slot, sight.networkInterface);
     const named = group.destroying.some((it) => it.instance === instance);
     const guard = group.aside?.find((it) => it.instance === instance && it.as === 'protected');

@@ -52,7 +52,7 @@ const ownOf = (slots: readonly string[], numbers: readonly number[]): Record<str
 /** The document that a user would have written. */
 export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDocument => {
   const { kind, size, version, bad, spot, spotShare, updating, repair, scaling, disk, warm, hooks } = wanted;
-  const { interfaces } = wanted;
+  const { interfaces, ages } = wanted;
   const run: Record<string, Json> = {
     ImageId: bad ? 'ami-0bad' : 'ami-0abc',
     InstanceType: ['t3.small', 't3.medium', 't3.large', 't3.micro'][version % 4] ?? 't3.small',
@@ -86,6 +86,7 @@ export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDoc
       ...(scaling === undefined ? {} : { Scaling: scaling }),
       ...(spotShare === undefined ? {} : { Spot: spotShare }),
       ...(warm === undefined ? {} : { Warm: warm }),
+      ...(ages ? { Lifetime: '1d' } : {}),
       ...(hooks === undefined ? {} : { Hooks: hooks }),
     },
   };

@@ -11,6 +11,8 @@ export interface Wanted {
   readonly version: number;
   /** An image whose instances never become healthy. */
   readonly bad?: true;
+  /** Its `Lifetime` is a day. */
+  readonly ages?: true;
   readonly spot?: true;
   /** Its `Spot`: in part, and by the group itself. */
   readonly spotShare?: { readonly [key: string]: Json };

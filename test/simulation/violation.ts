@@ -22,6 +22,7 @@ export const RULES = {
   evacuated:
     'nothing is launched into an evacuated zone, and nobody leaves one before others are of use elsewhere',
   warm: 'nobody is started who serves already, or waited with another config, and nobody is stopped who serves',
+  deadline: 'no end waits for a hook beyond its deadline',
   unanswered: 'no member serves before its hook was answered',
   fence: 'no order is written by a superseded holder of the lease',
   intent: 'no order is written for a superseded intent',

@@ -1,0 +1,18 @@
+import type { Mutant } from './mutants.js';
+
+export const WARM_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'start warm members of any config',
+    file: 'lib/core/plan/draw-warm.ts',
+    find: '): boolean => configHash !== wanted || ',
+    replace: '): boolean => ',
+    rule: 'warm',
+  },
+  {
+    name: 'take a warm member that has waited long for a failed one',
+    file: 'lib/core/plan/plan-warm.ts',
+    find: "if (warm !== 'preparing') return undefined;",
+    replace: "if (warm !== 'preparing' && now - member.launchedAt < 600_000) return undefined;",
+    rule: 'cause',
+  },
+];
