@@ -29,7 +29,7 @@ last_write() {
   grep -qs "^uuid: *${1:0:36}" "$Data/grastate.dat" || return
   at=$(sed -n 's/^seqno: *\([0-9]\+\)$/\1/p' "$Data/grastate.dat")
   # After a crash only InnoDB knows.
-  [ -n "$at" ] || at=$(galera_recovery 2>/dev/null | sed -n "s/.*=${1:0:36}:\([0-9]\+\).*/\1/p")
+  [ -n "$at" ] || at=$(install -d -o mysql -g mysql /run/mysqld && galera_recovery 2>/dev/null | sed -n "s/.*=${1:0:36}:\([0-9]\+\).*/\1/p")
   [ -n "$at" ] && echo "$at"
 }
 
