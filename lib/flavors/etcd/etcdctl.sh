@@ -4,11 +4,31 @@ PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 # scheme: by which this member asks all others.
 scheme() { if encryption preferred; then echo https; else echo http; fi; }
 
+# port_of ADDRESS: at which this member asks that one, as `Port`. As long as a member takes clients in the clear at 2379, encrypted ones
+# come to 2378: etcd 3.4.23 mixes them up at one port. 35 is what curl ends with where nobody speaks TLS.
+port_of() {
+  Port=2379
+  encryption preferred || return 0
+  if ! encryption required; then
+    Port=2378
+  elif [ "$1" != 127.0.0.1 ] && [ "$1" != "${Address:-}" ]; then
+    version_at "$1:2379" 1
+    [ $? != 35 ] || Port=2378
+  fi
+}
+
+# version_at ADDRESS:PORT SECONDS: encrypted. At the port for members etcd offers HTTP/2, and does not speak it.
+version_at() { curl -sf --noproxy '*' --http1.1 -m "$2" -o /dev/null --cacert "$Tls/ca.crt" --cert "$Tls/own.crt" --key "$Tls/own.key" "https://$1/version"; }
+
 # way ADDRESS,...: how etcdctl reaches these members, as `Way`.
 way() {
-  local scheme
+  local scheme one urls='' Port
   scheme=$(scheme)
-  Way=(--endpoints="$scheme://${1//,/:2379,$scheme://}:2379")
+  for one in ${1//,/ }; do
+    port_of "$one"
+    urls+=,$scheme://$one:$Port
+  done
+  Way=(--endpoints="${urls#,}")
   ! encryption preferred || Way+=(--cacert="$Tls/ca.crt" --cert="$Tls/own.crt" --key="$Tls/own.key")
 }
 
@@ -51,8 +71,7 @@ reads() { ctl "$1" endpoint health >/dev/null 2>&1; }
 
 # has_port ADDRESS: etcd runs there. Without a quorum it does not open its port for clients after a start.
 has_port() {
-  # It offers HTTP/2 at this port, and does not speak it.
-  encryption allowed && curl -sf --http1.1 -m 2 -o /dev/null --cacert "$Tls/ca.crt" --cert "$Tls/own.crt" --key "$Tls/own.key" "https://$1:2380/version" && return
+  encryption allowed && version_at "$1:2380" 2 && return
   ! encryption required && curl -sf -m 2 -o /dev/null "http://$1:2380/version"
 }
 

@@ -32,14 +32,14 @@ fi
 list=$(members 127.0.0.1)
 voters=$(awk '$2 == "started" && $5 == "voter" { printf "%s,", $4 }' <<<"$list")
 probed=$(ctl "${voters}127.0.0.1" endpoint health 2>&1)
-reads_here() { grep -qF "//$1:2379 is healthy" <<<"$probed"; }
+reads_here() { grep -q "//$1:237[89] is healthy" <<<"$probed"; }
 is_up() { if [ "$1" = voter ]; then reads_here "$2"; else status "$2" >/dev/null; fi; }
 
 lost=''
 if reads_here 127.0.0.1; then
   echo 'health true'
 else
-  why=$(sed -n 's#^https*://127.0.0.1:2379 is unhealthy: \(failed to commit proposal: \)\{0,1\}##p' <<<"$probed")
+  why=$(sed -n 's#^https*://127.0.0.1:237[89] is unhealthy: \(failed to commit proposal: \)\{0,1\}##p' <<<"$probed")
   [ "$leader" != 0 ] || grep -q ' is healthy' <<<"$probed" || lost=yes why='no leader'
   echo "health false ${why:-no answer}"
 fi

@@ -13,18 +13,17 @@ has_data() { compgen -G "$DataDir/member/wal/*.wal" >/dev/null; }
 # own_url: as the others have it in their list.
 own_url() { if [ -e "$DataDir/holdfast-tls" ]; then echo "https://$Address:2380"; else echo "http://$Address:2380"; fi; }
 
-# client_urls: on the way to encryption, one port takes both kinds of clients.
+# client_urls ADDRESS: where it takes clients, the usual port first; see `port_of`.
 client_urls() {
-  local IFS=, urls=()
-  encryption required || urls+=("http://$Address:2379" http://127.0.0.1:2379)
-  ! encryption allowed || urls+=("https://$Address:2379" https://127.0.0.1:2379)
-  echo "${urls[*]}"
+  if encryption required; then printf 'https://%s:2379' "$1"; else printf 'http://%s:2379' "$1"; fi
+  ! encryption allowed || printf ',https://%s:2378' "$1"
 }
 
 # launch FLAG...: etcd in the background; its process is $etcd. Only members have the name that the others' ports take;
 # a client's certificate opens the port for clients alone.
 launch() {
-  local own=() secrets=() user
+  local own=() secrets=() user Port
+  port_of 127.0.0.1
   user=$(stat -c %U "$DataDir")
   [ "$user" != etcd ] || own=(setpriv --reuid etcd --regid etcd --clear-groups)
   [ "$(uname -m)" != aarch64 ] || export ETCD_UNSUPPORTED_ARCH=arm64
@@ -34,13 +33,13 @@ launch() {
   )
   # The certificates of a cluster that is joined have names of their own.
   ! encryption allowed || [ -n "${Join:-}" ] || secrets+=(--peer-cert-allowed-cn "$(member_name)")
-  "${own[@]}" etcd --name "$Instance" --data-dir "$DataDir" --listen-peer-urls "$(own_url)" --initial-advertise-peer-urls "$(own_url)" --advertise-client-urls "$(scheme)://$Address:2379" "${secrets[@]}" "$@" &
+  "${own[@]}" etcd --name "$Instance" --data-dir "$DataDir" --listen-peer-urls "$(own_url)" --initial-advertise-peer-urls "$(own_url)" --advertise-client-urls "$(scheme)://$Address:$Port" "${secrets[@]}" "$@" &
   etcd=$!
 }
 
 # serve INITIAL: for clients, until it ends; its exit code. Data that is there beats what etcd is told of the others.
 serve() {
-  launch --listen-client-urls "$(client_urls)" --initial-cluster "$1" --initial-cluster-state existing
+  launch --listen-client-urls "$(client_urls "$Address"),$(client_urls 127.0.0.1)" --initial-cluster "$1" --initial-cluster-state existing
   promote
   if has_moved; then
     end_etcd
@@ -71,7 +70,7 @@ promote() {
 # announce WRITE: starts where no client gets in, and has WRITE tell the cluster's id to everybody.
 announce() {
   local cluster code=1
-  launch --listen-client-urls "$(scheme)://127.0.0.1:2379" --initial-cluster "$Instance=$(own_url)" --initial-cluster-state new --initial-cluster-token "$Path/$Instance"
+  launch --listen-client-urls "$(client_urls 127.0.0.1)" --initial-cluster "$Instance=$(own_url)" --initial-cluster-state new --initial-cluster-token "$Path/$Instance"
   if retry 30 reads 127.0.0.1; then
     read -r cluster _ < <(status 127.0.0.1)
     "$1" "$cluster" && echo "$cluster" >"$DataDir/holdfast"

@@ -22,7 +22,7 @@ recover() {
   local folder=$DataDir/recovering
   rm -rf "$folder"
   mkdir "$folder" "$folder/old" && cp -a "$DataDir/member" "$folder/old/member" || return
-  export -f rescue retry reads ctl way scheme encryption
+  export -f rescue retry reads ctl way port_of scheme encryption
   export Instance
   # shellcheck disable=SC2016
   unshare --net bash -c 'rescue "$0"' "$folder" && renew "$folder" && replace "$folder" && announce refound

@@ -7,8 +7,8 @@ const FILES = ['ca.crt', 'client.crt', 'client.key'] as const;
 /** How a client connects: with the certificate that its machine has fetched, or in the clear. */
 export type Way = 'encrypted' | 'clear';
 
-export const etcdctlAt = (addresses: readonly string[], way: Way = 'encrypted'): string => {
-  const endpoints = addresses.map((address) => `http${way === 'clear' ? '' : 's'}://${address}:2379`);
+export const etcdctlAt = (addresses: readonly string[], way: Way = 'encrypted', port = 2379): string => {
+  const endpoints = addresses.map((address) => `http${way === 'clear' ? '' : 's'}://${address}:${port}`);
   const keys = way === 'clear' ? '' : ' --cacert /srv/ca.crt --cert /srv/client.crt --key /srv/client.key';
   return `etcdctl --endpoints=${endpoints.join(',')}${keys}`;
 };

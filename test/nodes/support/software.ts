@@ -28,6 +28,10 @@ export interface Software {
   byHand(address: string, all: Addresses): string;
 }
 
+/** At ports that stay the same through all steps of encryption. */
+const etcdctlFor = (addresses: Addresses, way: Way) =>
+  etcdctlAt(addresses, way, way === 'clear' ? 2379 : 2378);
+
 export const ETCD: Software = {
   flavor: 'etcd',
   properties: {},
@@ -40,9 +44,9 @@ export const ETCD: Software = {
     for ((n = 0; n < ${megabytes}; n++)); do ${etcdctlAt(addresses)} --command-timeout=20s put "fill$n" </tmp/value >/dev/null || exit 1; done`,
   write: (addresses, way) => `
     n=$((n + 1))
-    ${etcdctlAt(addresses, way)} --dial-timeout=1s --command-timeout=2s put "key$n" "value$n" >/dev/null 2>&1 && echo "$n"`,
-  keys: (addresses, way) => `${etcdctlAt(addresses, way)} get key --prefix --keys-only | sed -n 's/^key//p'`,
-  members: (addresses, way) => `${etcdctlAt(addresses, way)} member list | cut -d , -f 1 | sort`,
+    ${etcdctlFor(addresses, way)} --dial-timeout=1s --command-timeout=2s put "key$n" "value$n" >/dev/null 2>&1 && echo "$n"`,
+  keys: (addresses, way) => `${etcdctlFor(addresses, way)} get key --prefix --keys-only | sed -n 's/^key//p'`,
+  members: (addresses, way) => `${etcdctlFor(addresses, way)} member list | cut -d , -f 1 | sort`,
   tls: (address) => tlsTo(address, 2379),
   intrude: (address) => `${tlsTo(address, 2380)} -tls1_2 </dev/null`,
   byHand: (address, all) => `
