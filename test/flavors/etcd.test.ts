@@ -11,7 +11,7 @@ import { flavorContract } from '../contract/flavor-contract.js';
 const pets = (...ids: string[]): Allocation => ({ kind: 'logicalIds', logicalIds: ids.map(logicalId) });
 const addresses = (count: number) => Array.from({ length: count }, (_, n) => `10.0.1.${n + 10}`);
 const three = pets(...addresses(3));
-const IN = { stack: 'us', group: groupId('kv'), allocation: three, encrypted: true } as const;
+const IN = { stack: 'us', group: groupId('kv'), allocation: three, encryption: 'required' } as const;
 const member: FlavorMember = { id: instanceId('i-1'), privateIp: '10.0.1.11' };
 
 const looks = (members: readonly FlavorMember[]) => {
@@ -90,7 +90,7 @@ describe('etcd', () => {
   it('gives all members one boot script, with its settings at the head', () => {
     const [first, second] = addresses(2).map((slot) => etcd.prepare({}, IN, logicalId(slot)));
     expect(first).toEqual(second);
-    expect(first?.init.split('\n').slice(0, 9)).toEqual([
+    expect(first?.init.split('\n').slice(0, 10)).toEqual([
       '#!/bin/bash',
       '(',
       "Flavor='etcd'",
@@ -99,6 +99,7 @@ describe('etcd', () => {
       "DataDir='/var/lib/etcd'",
       "Archive=''",
       "Sha256=''",
+      "Join=''",
       "Encryption='required'",
     ]);
   });

@@ -39,13 +39,16 @@ describe('the documents', () => {
     expect(named.filter((it) => !it.startsWith('by CloudFormation'))).toEqual(
       [
         'etcd-stop',
+        'etcd-leave',
         'etcd-backup',
         'etcd-restore',
+        'mysql-leave',
         'mysql-backup',
         'mysql-restore',
         'vanilla-look',
         'vanilla-stop',
         'zookeeper-stop',
+        'zookeeper-leave',
         'zookeeper-backup',
         'zookeeper-restore',
         'tenant-look',

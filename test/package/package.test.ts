@@ -82,6 +82,8 @@ describe('the package', () => {
       'examples/cdk-app/addresses.ts',
       'examples/cdk-app/app.ts',
       'examples/pipelines/roles.ts',
+      'examples/redis-flavor/app.ts',
+      'examples/redis-flavor/redis.test.js',
       'examples/save-logs/save-logs.ts',
       'examples/swarm-cluster/app.ts',
     ]);

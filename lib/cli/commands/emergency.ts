@@ -5,7 +5,7 @@ export const emergency: Command = {
   name: 'emergency',
   summary: 'commit without signatures for an hour, as the role that may; every topic is told',
   flags: [{ flags: '--reason <text>', help: 'why; everybody reads it', required: true }],
-  examples: ['holdfast --stack Shop emergency --reason "the site is down, and nobody else is awake"'],
+  examples: ['holdfast --stack Shop emergency --reason "the site is down"'],
   run: async (context, given) => {
     const target = await context.targetToChange();
     const { Until } = await target.call('Group.DeclareEmergency', { Reason: given.text('reason') ?? '' });

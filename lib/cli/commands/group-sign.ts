@@ -16,7 +16,8 @@ export const sign: Command = {
   ],
   examples: [
     'holdfast group sign web.yaml',
-    'holdfast group sign web.yaml --for Shop --for Shop/eu --key ~/.ssh/id_ed25519',
+    'holdfast group sign web.yaml --for Shop --for Shop/eu',
+    'holdfast group sign web.yaml --key ~/.ssh/id_ed25519',
   ],
   run: async (context, given) => {
     const { world, io } = context;

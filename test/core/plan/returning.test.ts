@@ -129,7 +129,7 @@ describe('planGroup with members that come back with their data', () => {
     const cluster = { kind: 'lost', reason: 'no leader' } as const;
     const volumes = FIVE.map((slot) => (slot === first ? behind(slot, { blank: true }) : record(slot)));
     const result = planned({ records, cluster, volumes });
-    expect(slots(result)).toEqual([second]);
+    expect(slots(result)).toEqual(FIVE.slice(1));
     const { quorum: _, ...independent } = revision;
     expect(slots(planned({ records, volumes }, independent))).toEqual([first]);
     expect(slots(planned({ records, cluster, volumes: volumes.slice(0, 1) }))).toEqual([]);
