@@ -196,7 +196,10 @@ const replacements = (situation: Situation, present: readonly Classified[]): rea
 const tooOld =
   ({ spec, budget, now }: Situation, { member }: Classified) =>
   (left: number): string => {
-    const days = (seconds: number) => `${Math.round(seconds / 8640) / 10} days`;
+    const days = (seconds: number) => {
+      const count = Math.round(seconds / 8640) / 10;
+      return count === 1 ? '1 day' : `${count} days`;
+    };
     const age = days((now - member.launchedAt) / 1000);
     return `${age} old, Lifetime is ${days(spec.lifetimeSeconds ?? 0)}; ${left} healthy, floor ${budget.floor}`;
   };
