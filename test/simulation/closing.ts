@@ -105,9 +105,8 @@ const lastWanted = (steps: readonly Step[], plane: PlaneName, group: string): Wa
   const { Schedules: _____, ...constant } = scaling ?? {};
   // Volumes that have grown never get smaller.
   const sizeGib = Math.max(...wants.map(({ disk }) => disk?.sizeGib ?? 0));
-  // A smaller one was refused, and who comes later in a story may act earlier: another config may still be held after a failure.
-  const newest =
-    kept.disk || kept.interfaces ? Math.max(...wants.map(({ version }) => version)) : last.version;
+  // Who comes later in a story may act earlier, or be refused: any of its configs may still be held after a failure.
+  const newest = Math.max(...wants.map(({ version }) => version));
   // A small saving has to last 96 times as long.
   const soon: NonNullable<Wanted['scaling']> = constant.ScaleIn
     ? { ScaleIn: { ...Object(constant.ScaleIn), After: '30s' } }
@@ -115,21 +114,11 @@ const lastWanted = (steps: readonly Step[], plane: PlaneName, group: string): Wa
   return {
     ...kept,
     size: Math.max(1, kept.size),
-    version: freshVersion(steps, plane, group, newest + 1),
+    version: newest + 1,
     ...(kept.disk ? { disk: { sizeGib } } : {}),
     ...(updating ? { updating: steady } : {}),
     ...(scaling ? { scaling: { ...constant, ...soon } } : {}),
   };
-};
-
-/** What is committed to a group that nobody watches is adopted as it is, and the same again rolls nothing. */
-const freshVersion = (steps: readonly Step[], plane: PlaneName, group: string, from: number): number => {
-  const ofGroup = steps.filter((step) => 'group' in step && step.plane === plane && step.group === group);
-  const freed = Math.min(...ofGroup.filter((step) => step.do === 'unwatch').map(({ at }) => at));
-  const adopted = ofGroup.flatMap((step) =>
-    'wanted' in step && step.at > freed ? [step.wanted.version] : [],
-  );
-  return adopted.includes(from) ? Math.max(...adopted) + 1 : from;
 };
 
 /** Asks until it is granted: leases and tables may still be busy. */
