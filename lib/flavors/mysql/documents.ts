@@ -13,6 +13,7 @@ import { LEAVE_PARAMETERS } from '../node/join.js';
 import { shellFile } from '../shell-file.js';
 
 const GALERA = ENSEMBLE + shellFile(import.meta.url, './galera.sh');
+const HISTORY = shellFile(import.meta.url, './history.sh');
 const DATA = shellFile(import.meta.url, './data.sh');
 
 export const LOOK = 'mysql-look';
@@ -29,6 +30,7 @@ export const BOOT: readonly string[] = [
   SECURE,
   shellFile(import.meta.url, './encrypt.sh'),
   KEPT,
+  HISTORY,
   shellFile(import.meta.url, './return.sh'),
   shellFile(import.meta.url, './boot.sh'),
 ].map(withoutComments);
@@ -68,7 +70,7 @@ export const DOCUMENTS: readonly NodeDocument[] = [
     description: 'Makes a Galera cluster of one survivor',
     parameters: path,
     timeoutSeconds: 360,
-    script: nodeScript(GALERA, shellFile(import.meta.url, './recover.sh')),
+    script: nodeScript(GALERA, HISTORY, shellFile(import.meta.url, './recover.sh')),
   },
   {
     name: SAVE,

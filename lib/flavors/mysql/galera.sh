@@ -62,12 +62,3 @@ found() {
   start --wsrep-new-cluster
   retry 180 is_synced
 }
-
-# undisturbed COMMAND...: nobody else starts or stops the server meanwhile.
-undisturbed() { { flock 7 && "$@"; } 7>/run/holdfast-mysql.lock; }
-
-# belong CLUSTER
-belong() { [ "$Data" != "$OnVolume" ] || { echo "$1" >"$Belongs" && sync "$Belongs"; }; }
-
-# withdraw: before the server starts, what this member has told of its data is taken back; see return.sh.
-withdraw() { [ "$Data" != "$OnVolume" ] || { put_parameter "$Path/ids/$Address" - String && rm -f "$Waits"; }; }
