@@ -1,16 +1,26 @@
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { SETUP_FILES, TEST_ENVIRONMENT } from './test/support/offline.js';
 
-/** Suites on real nodes: Linux and root. Each mostly waits for its nodes, so four share two cores. */
-export default defineConfig({
+/** Vitest begins with the largest files. Those of kept disks are the smallest, and take longest. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification) => Number(!moduleId.includes('/kept-'));
+    return (await super.sort(files)).sort((one, other) => rank(one) - rank(other));
+  }
+}
+
+/** Suites on real nodes: Linux and root. Each mostly waits for its nodes, so five share two cores. */
+export default defineConfig(({ mode }) => ({
   test: {
-    include: ['test/nodes/**/*.test.ts'],
+    include: [mode === 'migrations' ? 'test/nodes/migrations/*.test.ts' : 'test/nodes/*.test.ts'],
     environment: 'node',
     globalSetup: ['test/nodes/support/install-packages.ts', 'test/support/test-folder.ts'],
     env: TEST_ENVIRONMENT,
     setupFiles: [...SETUP_FILES],
+    sequence: { sequencer: LongestFirst },
     testTimeout: 1_200_000,
     hookTimeout: 1_200_000,
-    maxWorkers: 4,
+    maxWorkers: 5,
   },
-});
+}));

@@ -118,6 +118,14 @@ run_again() {
   record $((SECONDS - from)) "$good" "$bad" "again: ${command[*]}"
 }
 
+# use_node VERSION: what follows runs on that Node, which conda-forge serves. Fails where it cannot be had.
+use_node() {
+  command -v micromamba >/dev/null 2>&1 || return
+  micromamba create --yes --quiet --prefix "$work/node-$1" --channel conda-forge "nodejs=$1" || return
+  PATH="$work/node-$1/bin:$PATH"
+  heading "from here on Node $(node --version)"
+}
+
 # Where new stories begin: elsewhere for each commit, and in the same place when a commit is checked again.
 first_new_seed() {
   local commit

@@ -31,7 +31,7 @@ export interface RealWorldOptions
   readonly loseEvery?: number;
   /** Flavors in the place of our own. */
   readonly flavors?: FlavorRegistry;
-  /** From one sweep to the next: a minute on AWS. @default 4000 */
+  /** From one sweep to the next: a minute on AWS. @default 8000 */
   readonly sweepMs?: number;
 }
 
@@ -78,14 +78,14 @@ export interface RealWorld {
 const TIMING = { bootMs: 100, checksMs: 300, shuttingDownMs: 300, stoppingMs: 300, tagsFadeMs: 2_000 };
 /** Nothing lives long enough here for Java's optimising compiler to pay. */
 const ENVIRONMENT = { JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
-const LOOK_AGAIN_MS = 250;
+const LOOK_AGAIN_MS = 500;
 const INSIST_MS = 1_000;
 /** Longer than a node takes. */
 const RECOVER_AGAIN_MS = 120_000;
 /** What is waited for takes as long as a laptop with two cores needs; a busy one may need a multiple. */
 const PATIENCE = 3;
-const SWEEP_MS = 4_000;
-const MOST_WAITS = 50;
+const SWEEP_MS = 8_000;
+const MOST_WAITS = 25;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const textOf = (error: unknown) =>
@@ -223,7 +223,8 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     const told = await Promise.all(
       groups.map(async ({ id }) => {
         const events = await store.events(id, { limit: 1000, now: clock.now() });
-        return events.map((event) => `${id} ${JSON.stringify(event)}`);
+        const health = await api('Flavor.Healthy', { ID: id }).catch(String);
+        return [...events.slice(-30), health].map((it) => `${id} ${JSON.stringify(it)}`);
       }),
     );
     const consoles = cloud.ec2
@@ -232,7 +233,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
       .map(({ id }) => `--- ${id}\n${nodes.instance(id).console().split('\n').slice(-25).join('\n')}`);
     const warnings = logs.filter(({ level }) => level !== 'info').slice(-10);
     return [
-      ...told.flat().slice(-40),
+      ...told.flat(),
       ...consoles,
       ...warnings.map((it) => JSON.stringify(it)),
       ...denials,
