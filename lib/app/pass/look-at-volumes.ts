@@ -50,13 +50,13 @@ export const strikeBlanks = async (state: PassState): Promise<void> => {
   const { group, records, runtime } = state;
   if (!group.volumes?.some(({ blank }) => blank)) return;
   const now = runtime.clock.now();
-  const served = new Set(
-    records
-      .filter(({ everHealthy, checks }) => everHealthy || (checks?.healthy ?? 0) > 0)
-      .filter(({ disks }) => disks?.since !== undefined && now - disks.since >= MOUNTED_WITHIN_MS)
-      .map(({ logicalId }) => logicalId),
-  );
-  const isMounted = ({ blank, slot }: VolumeRecord) => blank === true && served.has(slot);
+  const served = records
+    .filter(({ everHealthy, checks }) => everHealthy || (checks?.healthy ?? 0) > 0)
+    .filter(({ disks }) => disks?.since !== undefined && now - disks.since >= MOUNTED_WITHIN_MS);
+  // A member that has ended may have had another volume in the same place.
+  const isMounted = ({ blank, slot, id }: VolumeRecord) =>
+    blank === true &&
+    served.some(({ logicalId, disks }) => disks?.volumes?.includes(id) ?? logicalId === slot);
   if (!group.volumes.some(isMounted)) return;
   const volumes = group.volumes.map((volume) => {
     if (!isMounted(volume)) return volume;

@@ -76,11 +76,6 @@ export const keptOnNodes = (software: Software): void => {
       expect(await members()).toEqual(before);
     });
 
-    it('goes on by itself when all members were terminated at once', async () => {
-      await replace('all came back with their disks', ADDRESSES);
-      await cluster.expectNothingLost('encrypted');
-    });
-
     it('catches up with its disk, and copies everything without', async () => {
       const { world } = cluster;
       const caughtUp = await replace('came back with its disk', [FIRST]);
@@ -92,6 +87,11 @@ export const keptOnNodes = (software: Software): void => {
         await world.insist('Volume.Forget', { ID, Volume: lost?.id ?? '' }, 60);
       });
       expect(caughtUp).toBeLessThan(copied / 2);
+    });
+
+    it('goes on by itself when all members were terminated at once', async () => {
+      await replace('all came back with their disks', ADDRESSES);
+      await cluster.expectNothingLost('encrypted');
     });
   }, [...software.programs, 'losetup', 'mkfs.ext4']);
 };

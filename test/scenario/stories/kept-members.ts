@@ -94,6 +94,25 @@ export const keptMembers = ({ name, mount, flavor = {} }: Software) => {
     );
 
     scenario(
+      'a volume in the place of one that was given up is formatted, though its instance comes later',
+      async (world) => {
+        await formed(world);
+        const [first = ''] = idsOf(world, ID);
+        const volume = world.cloud.ec2.volumes().find(({ attachment }) => attachment?.instance === first);
+        await world.api('Group.Freeze', { ID, Reason: 'a lost disk' });
+        world.others.terminate(first);
+        await world.advance(90);
+        world.others.deleteVolume(volume?.id ?? '');
+        await world.api('Volume.Forget', { ID, Volume: volume?.id ?? '' });
+        world.faults.add({ kind: 'no-capacity', forMs: 60_000 });
+        await world.api('Group.Thaw', { ID });
+        await world.settle(ID, 900);
+        expect(formats(world).at(-1)).toBe(1);
+      },
+      { models: true, alone: true },
+    );
+
+    scenario(
       'a running cluster gets disks by a roll, and loses nothing by another without them',
       async (world) => {
         await world.commit(spec('ami-0abc', false));
