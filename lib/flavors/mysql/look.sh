@@ -15,6 +15,10 @@ values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
   if pgrep -x mariadbd >/dev/null; then say "mariadbd runs, but does not answer yet"; else say "$(lack || echo 'mariadbd does not run')"; fi
   exit 66
 }
+# Who joined while this member copied its data stays missing in its addresses (seen with Galera 26.4.23). The table has all.
+if awk -F '\t' '{ value[$1] = $2 } END { exit value["wsrep_local_state_comment"] != "Synced" || split(value["wsrep_incoming_addresses"], all, ",") == value["wsrep_cluster_size"] }' <<<"$values"; then
+  values+=$'\n'$(sql "SELECT 'wsrep_incoming_addresses', GROUP_CONCAT(node_incoming_address) FROM mysql.wsrep_cluster_members HAVING COUNT(*) > 0")
+fi
 lines=$(awk -F '\t' '
   { value[$1] = $2 }
   END {
