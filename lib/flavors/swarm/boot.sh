@@ -18,7 +18,12 @@ is_first() {
 
 state() { engine info --format '{{.Swarm.LocalNodeState}}'; }
 
-leave() { [ "$(state)" = inactive ] || timeout 60 docker swarm leave --force; }
+# leave: deletes what this node has of its swarm, so never for want of an answer.
+leave() { case $(state) in inactive) ;; '') return 1 ;; *) timeout 60 docker swarm leave --force ;; esac; }
+
+# is_in CLUSTER: a manager is as soon as it has the swarm's log. Its engine answers nothing for a while when the quorum is lost, and then that
+# log may be the last one.
+is_in() { [ "$(own_swarm 2>/dev/null)" = "$1" ] && { compgen -G "$Root/swarm/raft/wal-v3-encrypted/*.wal" >/dev/null || [ "$(state)" = active ]; }; }
 
 announce() { retry 120 put_parameter "$Path/managers/$Id" "$Address"; }
 
@@ -47,17 +52,17 @@ REQUEST
 # join CLUSTER: through any manager. What was joined has to be that cluster; tokens may be rotated between two tries.
 join() {
   local token address
-  [ "$(state)" != active ] || [ "$(own_swarm)" != "$1" ] || return 0
-  leave
+  ! is_in "$1" || return 0
+  leave || return
   token=$(known "$Path/$Role-token") || { say "cannot read the $Role token"; return 1; }
   for address in $(parameters_under "$Path/managers" | cut -d ' ' -f 2 | shuf); do
     if [ "$address" = "$Address" ] || ! answers "$address" 2377; then continue; fi
     request "$address" "$token"
-    if [ "$(state)" = active ] && [ "$(own_swarm)" = "$1" ]; then
+    if is_in "$1"; then
       say "joined through $address"
       return 0
     fi
-    leave
+    leave || return
   done
   return 1
 }
@@ -88,18 +93,19 @@ forget_tries() {
   done
 }
 
+# manage: announced first, since only then it can say that the quorum is lost.
 manage() {
-  retry 60 engine node ls >/dev/null || return
+  announce && retry 60 engine node ls >/dev/null || return
   forget_tries
-  [ -z "$Heartbeat" ] || retry 20 engine swarm update --dispatcher-heartbeat "$Heartbeat" >/dev/null || return
-  announce
+  [ -z "$Heartbeat" ] || retry 20 engine swarm update --dispatcher-heartbeat "$Heartbeat" >/dev/null
 }
 
 { Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || { say "the metadata service does not answer"; exit 1; }
 start_engine "[\"instance=$Id\",\"group=$Group\"${Labels:+,$Labels}]" || { say "the Docker engine does not start"; exit 1; }
+Root=$(Moment=60 engine info --format '{{.DockerRootDir}}')
 if [ -e "$Done" ]; then
   [ "$(cat "$Done")" != "$Id" ] || exit 0
   say "the image was made of another node: leaves its swarm"
-  leave
+  retry 120 leave || exit
 fi
 enter && { [ "$Role" = worker ] || manage; } && mkdir -p "${Done%/*}" && echo "$Id" >"$Done" && say "is a $Role of the swarm"

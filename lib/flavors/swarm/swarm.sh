@@ -16,8 +16,8 @@ known() {
 
 # own_swarm: the id of the swarm that this node has a certificate of. It needs no quorum, and works on workers.
 own_swarm() {
-  local root
-  root=$(engine info --format '{{.DockerRootDir}}') || return
+  local root=${Root:-}
+  [ -n "$root" ] || root=$(engine info --format '{{.DockerRootDir}}') || return
   sed '1d;/END/,$d' "$root/swarm/certificates/swarm-node.crt" | base64 -d | LC_ALL=C grep -ao '[0-9a-z]\{25\}' | head -n 1
 }
 

@@ -1,0 +1,31 @@
+import { spawnSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { shellFile } from '../../lib/flavors/shell-file.js';
+
+const BOOT = shellFile(import.meta.url, '../../lib/flavors/swarm/boot.sh');
+const FUNCTIONS = BOOT.slice(BOOT.indexOf('is_first()'), BOOT.indexOf('{ Id=$(metadata'));
+
+/** What a node does that has asked to join swarm `ours`, by what its engine then says and its disk has. */
+const joins = (state: string, swarm: string, hasLog: boolean) => {
+  const input = `${FUNCTIONS}
+    Root=$(mktemp -d) || exit; trap 'rm -r "$Root"' EXIT
+    State=inactive Swarm='' Log=$Root/swarm/raft/wal-v3-encrypted
+    state() { echo "$State"; }
+    own_swarm() { echo "$Swarm"; }
+    parameters_under() { echo 'i-1 10.0.0.1'; }
+    request() { State='${state}' Swarm=${swarm}; ! ${hasLog} || { mkdir -p "$Log" && touch "$Log/0.wal"; }; }
+    timeout() { echo "$4"; }
+    for name in known answers say; do eval "$name() { :; }"; done
+    join ours && echo joined`;
+  return spawnSync('bash', ['-s'], { input, encoding: 'utf8' }).stdout.trim();
+};
+
+it.each([
+  ['has joined as a worker', 'active', 'ours', false, 'joined'],
+  ['keeps the log of its swarm when the quorum is lost at that moment', '', 'ours', true, 'joined'],
+  ['leaves nothing while its engine does not answer', '', 'ours', false, ''],
+  ['gives up a try that hangs', 'pending', 'ours', false, 'leave'],
+  ['leaves another swarm', 'active', 'theirs', true, 'leave'],
+])('a node %s', (_, state, swarm, hasLog, expected) => {
+  expect(joins(state, swarm, hasLog)).toBe(expected);
+});
