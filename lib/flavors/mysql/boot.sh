@@ -40,9 +40,8 @@ CNF
   mkdir -p /etc/systemd/system/mariadb.service.d
   printf '[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestart=on-failure\nRestartSec=5\n' >/etc/systemd/system/mariadb.service.d/holdfast.conf
   systemctl daemon-reload
-  systemctl enable mariadb
   # It came up alone, when the package was installed or when the machine booted.
-  systemctl stop mariadb
+  systemctl disable -q --now mariadb
 }
 
 # may_found: 0 when this instance is to found the cluster, 3 when it is founded, 1 while another one is at it.

@@ -27,7 +27,8 @@ packages() {
 # start [--wsrep-new-cluster]: the server; one that fails is started again, until it is stopped.
 start() {
   if [ -d /run/systemd/system ]; then
-    if [ -n "${1:-}" ]; then galera_new_cluster; else systemctl start mariadb; fi
+    systemctl enable -q mariadb
+    if [ -n "${1:-}" ]; then galera_new_cluster; else systemctl start --no-block mariadb; fi
     return
   fi
   install -d -o mysql -g mysql /run/mysqld

@@ -54,7 +54,12 @@ is_furthest() {
   [ "$(LC_ALL=C sort -k 1,1nr -k 2 <<<"${all%$'\n'}" | head -n 1)" = "$Told $Address" ]
 }
 
-pause() { [ -z "$Started" ] || { stop && Started=''; }; }
+# pause: not even a reboot starts the server.
+pause() {
+  [ -n "$Started" ] || return 0
+  [ ! -d /run/systemd/system ] || systemctl disable -q mariadb || return
+  stop && Started=''
+}
 
 # is_back: one try. After a recovery the cluster has another name: this data may have writes that the survivor never saw.
 is_back() {
