@@ -310,3 +310,49 @@ describe('ids of ZooKeeper servers', () => {
     );
   });
 });
+
+describe('a ZooKeeper server with a renewed certificate', () => {
+  const turns = (servers: Ensemble['servers'], here: string) =>
+    run(
+      `Address=10.0.0.${here}`,
+      ...FUNCTIONS,
+      file('zookeeper/encrypt.sh'),
+      worldOf({ servers, here }),
+      'for ((at = 0; at < 720; at += 60)); do ! is_turn $at || echo $at; done',
+    ).said.slice(0, -1);
+
+  it('restarts at times of its own', () => {
+    const three = { 1: 'follower', 2: 'leader', 3: 'follower' } as const;
+    expect(['1', '2', '3'].map((here) => turns(three, here).join(' '))).toEqual([
+      '0 60',
+      '240 300',
+      '480 540',
+    ]);
+  });
+
+  it('never restarts while another one is away', () => {
+    expect(turns({ 1: 'follower', 2: 'leader', 3: 'none' }, '1')).toEqual([]);
+  });
+});
+
+describe('zookeeper-leave', () => {
+  const leave = (servers: Ensemble['servers'], id: string) =>
+    run(
+      `Path=/holdfast/us/zk Leaving=10.0.0.${id} Old='10.0.0.1 10.0.0.2'`,
+      ...FUNCTIONS,
+      worldOf({ servers, here: '3' }),
+      'retry() { shift; "$@"; }',
+      file('zookeeper/leave.sh'),
+    );
+
+  it.each<[string, Ensemble['servers'], string, number, string]>([
+    ['takes an old server out', { 1: 'leader', 2: 'follower', 3: 'follower' }, '1', 0, '2 3'],
+    ['keeps one that the majority needs', { 1: 'leader', 2: 'none', 3: 'follower' }, '1', 65, '1 2 3'],
+    ['takes itself out beside old ones', { 1: 'leader', 2: 'follower', 3: 'follower' }, '3', 0, '1 2'],
+    ['stays listed when no old one is left', { 3: 'leader', 4: 'follower' }, '3', 0, '3 4'],
+    ['does not end while old ones are silent', { 1: 'none', 3: 'leader', 4: 'follower' }, '3', 65, '1 3 4'],
+  ])('%s', (_, servers, id, code, left) => {
+    const { status, said } = leave(servers, id);
+    expect([status, said.at(-1)]).toEqual([code, `left: ${left}`]);
+  });
+});
