@@ -7,6 +7,7 @@ import { type GroupEvent, groupEvent } from '../../core/group-event.js';
 import type { GroupId, InstanceId, Instant } from '../../core/ids.js';
 import { inFlight } from '../../core/in-flight.js';
 import type { InstanceDescription } from '../../core/instance.js';
+import { plural } from '../../core/plural.js';
 import { type FollowedLoad, isLoadNews, type LoadSeen } from '../../core/scaling/load-news.js';
 import { GROUP_TAG, WARM_TAG } from '../../core/tags.js';
 import type { GroupSummary } from '../../ports/group-store.js';
@@ -311,6 +312,6 @@ const divergedEvent = (group: GroupId, reasons: readonly string[], at: Instant) 
     at,
     'group.diverged',
     group,
-    `for ${minutes} minutes: ${reasons.slice(0, 5).join('; ') || 'not converged'}`,
+    `for ${plural(minutes, 'minute')}: ${reasons.slice(0, 5).join('; ') || 'not converged'}`,
   );
 };

@@ -2,6 +2,7 @@ import { type Classified, isAside } from '../classify.js';
 import { declaredSize } from '../group-spec.js';
 import type { InstanceId, LogicalId } from '../ids.js';
 import type { Action, Undone } from '../plan.js';
+import { plural } from '../plural.js';
 import { asideText } from '../set-aside.js';
 import { evacuateZones } from './evacuate-zones.js';
 import { healthyPlaces } from './healthy-places.js';
@@ -196,10 +197,7 @@ const replacements = (situation: Situation, present: readonly Classified[]): rea
 const tooOld =
   ({ spec, budget, now }: Situation, { member }: Classified) =>
   (left: number): string => {
-    const days = (seconds: number) => {
-      const count = Math.round(seconds / 8640) / 10;
-      return count === 1 ? '1 day' : `${count} days`;
-    };
+    const days = (seconds: number) => plural(Math.round(seconds / 8640) / 10, 'day');
     const age = days((now - member.launchedAt) / 1000);
     return `${age} old, Lifetime is ${days(spec.lifetimeSeconds ?? 0)}; ${left} healthy, floor ${budget.floor}`;
   };

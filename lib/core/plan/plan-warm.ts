@@ -6,6 +6,7 @@ import type { Instant } from '../ids.js';
 import { type InstanceRecord, isPresent, isUp, stateReasonText } from '../instance.js';
 import { endingInstances } from '../order.js';
 import type { Action, Plan, Undone } from '../plan.js';
+import { plural } from '../plural.js';
 import { drawWarm, isReady, isStale } from './draw-warm.js';
 import { failedAgain, NO_BACKOFF } from './launch-backoff.js';
 import { isForWarm } from './part-warm.js';
@@ -243,7 +244,7 @@ const failureOf = (member: InstanceRecord, { revision, now }: Pool): string | un
   const isTimed = revision.spec.warm?.readyAfterSeconds !== undefined;
   if (isTimed || !isUp(state) || now < preparedUntil(member, revision)) return undefined;
   const minutes = Math.round(revision.spec.updating.healthTimeoutSeconds / 60);
-  return `it has not stopped itself within ${minutes} minutes: its boot script failed, or never ends`;
+  return `it has not stopped itself within ${plural(minutes, 'minute')}: its boot script failed, or never ends`;
 };
 
 /** Each failure counts once, and all found together are one; one that has become ready since resets the count. */

@@ -1,4 +1,5 @@
 import type { Instant } from '../ids.js';
+import { plural } from '../plural.js';
 import { sourceText, type TrackedLoad } from './load-source.js';
 import { dueOf, type Enough, type Scaled, SOON } from './scaled.js';
 import { type SizeLimits, withinLimits } from './size-limits.js';
@@ -99,7 +100,7 @@ const decide = (before: Scaled | undefined, input: LoadInput): Scaled => {
   const minutes = Math.round((now - due.since) / 60_000);
   const given = isLately(settled.left, due.need, input) ? settled.left.size : size;
   return {
-    ...changed(due.need, now, `no more were needed for ${minutes} minutes`),
+    ...changed(due.need, now, `no more were needed for ${plural(minutes, 'minute')}`),
     left: { size: Math.max(size, given), at: now },
     range: rangeWith(settled.range, (1 - spare) * due.need, input),
     ...(swings === undefined || due === lesser.below ? {} : { swings }),

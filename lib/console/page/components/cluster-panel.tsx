@@ -1,6 +1,6 @@
+import { plural } from '../../../core/plural.js';
 import type { GroupDetail } from '../../protocol.js';
 import { listedMembers, type Member } from '../format/cluster.js';
-import { plural } from '../format/plural.js';
 import { agoText } from '../format/time.js';
 import { now } from '../state/store.js';
 import { Glyph } from './glyph.js';

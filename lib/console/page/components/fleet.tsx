@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
+import { plural } from '../../../core/plural.js';
 import type { GroupSummary } from '../../protocol.js';
 import { groupStatus, needsSomeone } from '../format/group-status.js';
 import { headline } from '../format/headline.js';
-import { plural } from '../format/plural.js';
 import { hashOf } from '../state/place.js';
 import { FEW_GROUPS, groupFilter, shownGroups, sortedGroups } from '../state/store.js';
 import { EmptyFleet } from './empty-fleet.js';

@@ -1,5 +1,5 @@
+import { plural } from '../../../core/plural.js';
 import type { GroupDetail, ScalingView } from '../../protocol.js';
-import { plural } from '../format/plural.js';
 import { untilText } from '../format/time.js';
 import { now } from '../state/store.js';
 import { Status } from './status.js';

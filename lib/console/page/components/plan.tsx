@@ -1,6 +1,6 @@
 import { type DiffLine, diffLines } from '../../../core/diff-lines.js';
+import { plural } from '../../../core/plural.js';
 import type { PlanView } from '../../protocol.js';
-import { plural } from '../format/plural.js';
 import { Status } from './status.js';
 
 /** The plan of one group: the control plane's words, then the difference of the spec. */

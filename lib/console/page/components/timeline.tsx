@@ -1,9 +1,9 @@
+import { plural } from '../../../core/plural.js';
 import type { TimelineEvent } from '../../protocol.js';
 import { eventLook } from '../format/event-look.js';
 import { type Fold, foldEvents } from '../format/fold-events.js';
 import { foldRollouts } from '../format/fold-rollouts.js';
 import { matchingEvents } from '../format/matching-events.js';
-import { plural } from '../format/plural.js';
 import { agoText, clockText, momentText } from '../format/time.js';
 import { allTold, readOlder } from '../state/older-events.js';
 import { eventFilter, events, now, selected } from '../state/store.js';

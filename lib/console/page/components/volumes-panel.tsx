@@ -1,5 +1,5 @@
+import { plural } from '../../../core/plural.js';
 import type { GroupDetail, VolumeLine } from '../../protocol.js';
-import { plural } from '../format/plural.js';
 import { Status } from './status.js';
 import { Told } from './told.js';
 

@@ -1,6 +1,6 @@
+import { plural } from '../../../core/plural.js';
 import type { GroupSummary } from '../../protocol.js';
 import { byAttention, groupStatus, needsSomeone } from './group-status.js';
-import { plural } from './plural.js';
 
 export interface Headline {
   readonly title: string;

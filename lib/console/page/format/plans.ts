@@ -1,5 +1,5 @@
+import { plural } from '../../../core/plural.js';
 import type { PlanView } from '../../protocol.js';
-import { plural } from './plural.js';
 
 /** `changes 2 of 3 groups`, `changes nothing`. */
 export const changeText = (plans: readonly PlanView[]): string => {

@@ -1,7 +1,7 @@
+import { plural } from '../../../core/plural.js';
 import type { CheckpointView, RolloutView } from '../../protocol.js';
 import type { Tone } from './bucket.js';
 import type { Sign } from './group-status.js';
-import { plural } from './plural.js';
 import { lengthText } from './time.js';
 
 const LOOKS: Readonly<Record<string, { word: string; tone: Tone; sign: Sign }>> = {
