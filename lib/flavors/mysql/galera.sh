@@ -7,7 +7,7 @@ OnVolume=$Folder/galera.data Belongs=$Folder/galera.cluster Waits=/run/holdfast-
 Data=$Folder
 [ ! -d "$OnVolume" ] || Data=$OnVolume
 
-sql() { timeout 10 mariadb -u root -N -B -e "$1" 2>/dev/null; }
+sql() { timeout 10 mariadb --skip-ssl -u root -N -B -e "$1" 2>/dev/null; }
 
 # status NAME: of the cluster, as this member sees it.
 status() { sql "SHOW GLOBAL STATUS LIKE '$1'" | cut -f 2; }

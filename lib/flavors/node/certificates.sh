@@ -4,8 +4,8 @@ Tls=/var/lib/holdfast/tls
 # encryption STEP: this machine is at this step of `allowed`, `preferred` and `required`, or beyond.
 encryption() { [ -e "$Tls/$1" ]; }
 
-# lasts FILE DAYS
-lasts() { openssl x509 -in "$1" -noout -checkend "$(($2 * 86400))" >/dev/null 2>&1; }
+# lasts FILE DAYS: without the system's CAs, which take four times as long to read as all else.
+lasts() { SSL_CERT_FILE=/dev/null openssl x509 -in "$1" -noout -checkend "$(($2 * 86400))" >/dev/null 2>&1; }
 
 # tell_ends: which certificates end within 14 days, for the control plane.
 tell_ends() {
