@@ -4,6 +4,9 @@ import { join } from 'node:path';
 /** The folder that all our groups lie in. */
 const OURS = 'holdfast-nodes';
 
+/** Else all machines together get as much of a busy processor as one program beside them, however nice that is, and miss their heartbeats. */
+const WEIGHT = 4;
+
 export interface Limits {
   readonly memoryBytes: number;
   readonly processes: number;
@@ -53,6 +56,8 @@ export const makeCgroups = (world: string, name: string, limits: Limits): readon
       folder = join(parent, part);
       prepare(hierarchy, folder, parent);
     }
+    write(join(hierarchy.path, OURS, 'cpu.shares'), String(1024 * WEIGHT));
+    write(join(hierarchy.path, OURS, 'cpu.weight'), String(100 * WEIGHT));
     write(join(folder, 'memory.limit_in_bytes'), String(limits.memoryBytes));
     write(join(folder, 'memory.max'), String(limits.memoryBytes));
     write(join(folder, 'pids.max'), String(limits.processes));
