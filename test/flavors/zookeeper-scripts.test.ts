@@ -1,17 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { shellFile } from '../../lib/flavors/shell-file.js';
 import { thoroughly } from '../support/thorough.js';
+import { type Ensemble, FUNCTIONS, file, run, worldOf } from './zookeeper-machine.js';
 
-const file = (name: string) => shellFile(import.meta.url, `../../lib/flavors/${name}`);
-const FUNCTIONS = [
-  'node/node.sh',
-  'node/lookup.sh',
-  'node/certificates.sh',
-  'zookeeper/member.sh',
-  'zookeeper/remove.sh',
-].map(file);
 const BOOT = file('zookeeper/boot.sh');
 
 /** One function of the boot script, by itself. */
@@ -19,43 +10,6 @@ const functionOf = (name: string): string => {
   const found = new RegExp(`^${name}\\(\\) \\{[^\\n]*\\n.*?^\\}$`, 'ms').exec(BOOT)?.[0];
   if (found === undefined) throw new Error(`no function ${name} in the boot script`);
   return found;
-};
-
-interface Ensemble {
-  /** Server ids and how they serve; their addresses are `10.0.0.<id>`. None for one that is silent. */
-  readonly servers: Readonly<Record<string, 'leader' | 'follower' | 'none'>>;
-  /** Who serves without being in the configuration. */
-  readonly strangers?: readonly string[];
-  /** Whose server the script runs beside. */
-  readonly here: string;
-}
-
-/** Servers that answer as told, and a configuration that can be changed; in the place of the network. */
-const worldOf = ({ servers, strangers = [], here }: Ensemble): string => {
-  const lines = Object.keys(servers).map(
-    (id) => `server.${id}=10.0.0.${id}:2888:3888:participant;0.0.0.0:2181`,
-  );
-  const modes = [...Object.entries(servers), ...strangers.map((id) => [id, 'follower'] as const)];
-  return `
-    Config='${lines.join('\n')}'
-    declare -A Modes=(${modes.map(([id, mode]) => `[10.0.0.${id}]=${mode}`).join(' ')})
-    is_member() { true; }
-    sleep() { :; }
-    put_parameter() { echo "put $*"; }
-    ask() {
-      local address=$1 mode
-      [ "$address" != 127.0.0.1 ] || address=10.0.0.${here}
-      mode=\${Modes[$address]:-none}
-      [ "$mode" != none ] || return 1
-      if [ "$2" = srvr ]; then echo "Mode: $mode"; else printf '%s\\nversion=1' "$Config"; fi
-    }
-    reconfigure() { echo "reconfig $2 by $1"; Config=$(grep -v "^server\\.\${2#-remove }=" <<<"$Config"); }
-    trap 'echo "left: $(sed "s/^server.\\([0-9]*\\)=.*/\\1/" <<<"$Config" | tr "\\n" " ")"' EXIT`;
-};
-
-const run = (...parts: readonly string[]) => {
-  const { status, stdout, stderr } = spawnSync('bash', ['-s'], { input: parts.join('\n'), encoding: 'utf8' });
-  return { status, said: stdout.trimEnd().split('\n'), why: stderr.trim().split('\n').at(-1) };
 };
 
 describe('zookeeper-drain', () => {
