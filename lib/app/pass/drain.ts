@@ -85,6 +85,8 @@ interface Ended {
   readonly failed: boolean;
   /** The cluster would have lost its quorum. Nothing was done, and it stays. */
   readonly refused?: true;
+  /** It could not be asked to clean up after itself, and was never healthy: that says nothing of the rollout that ends it. */
+  readonly neverCameUp?: boolean;
 }
 
 /** Looks at the clean-up that the order is at; when that is over, the next begins, though one may have failed. */
@@ -136,7 +138,13 @@ const lookAtStep = async (state: PassState, order: DrainOrder): Promise<DrainOrd
       return 'how' in said ? over(said.how, said.failed) : said;
     }
     const node = await nodeFor(state, task, order.instance);
-    if (node === undefined) return over('no node can be reached to drain it', true);
+    if (node === undefined) {
+      const served = state.records.some(({ id, everHealthy }) => id === order.instance && everHealthy);
+      return {
+        ...over('no node can be reached to drain it', true),
+        neverCameUp: task.on === 'itself' && !served,
+      };
+    }
     const commandId = await shell.start([node], task.command);
     return { ...order, commandId, ...(node === order.instance ? {} : { node }) };
   } catch (error) {
@@ -164,7 +172,7 @@ export const isSkipped = ({ revision }: PassState, { context }: Pick<DrainOrder,
 const countDrainFailures = (state: PassState, ends: readonly Ended[]): Rollout | undefined => {
   const rollout = rollingOf(state);
   const failed = ends
-    .filter((end) => end.failed && end.order.context === 'rolling_update')
+    .filter((end) => end.failed && !end.neverCameUp && end.order.context === 'rolling_update')
     .map(({ order }) => order.instance);
   return rollout === undefined || failed.length === 0 ? undefined : withFailedDrains(rollout, failed);
 };
