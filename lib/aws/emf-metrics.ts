@@ -17,9 +17,11 @@ export function emfMetrics(options: {
   readonly write?: (line: string) => void;
 }): Metrics {
   const { stack, write = writeLine } = options;
+  const document = new Powertools({ namespace: METRIC_NAMESPACE, logger: silent });
+  document.clearDefaultDimensions();
   const line = (metrics: readonly Metric[], group: string | undefined, at: Instant): string => {
-    const document = new Powertools({ namespace: METRIC_NAMESPACE, logger: silent });
-    document.clearDefaultDimensions();
+    document.clearMetrics();
+    document.clearDimensions();
     document.addDimensions(group === undefined ? { Stack: stack } : { Stack: stack, Group: group });
     document.setTimestamp(at);
     for (const { name, unit, value } of metrics) document.addMetric(name, unit, value);

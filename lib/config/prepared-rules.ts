@@ -5,11 +5,11 @@ import { pathText } from '../core/issue-path.js';
 import { isJsonObject, type Json, type JsonObject } from '../core/json.js';
 import { type Mistake, quoted } from '../core/schema-issues.js';
 import { ORDER_TAG, VOLUME_TAG, WARM_TAG } from '../core/tags.js';
-import { packedUserData } from '../core/user-data.js';
 import type { Flavor, FlavorRegistry } from '../ports/flavor.js';
-import { MAX_TAGS, tagMistakes, userDataIssue } from './ec2-instance.js';
+import { MAX_TAGS, tagMistakes } from './ec2-instance.js';
 import { groupMeant } from './group-meant.js';
 import { groupFields } from './group-schema.js';
+import { scriptSizeIssue } from './script-size.js';
 import { volumeFlavorMistakes } from './volume-rules.js';
 import { warmFlavorMistakes } from './warm-rules.js';
 
@@ -32,7 +32,7 @@ export const preparedMistakes = (
       ...mistake,
       path: [...PATH, ...mistake.path],
     }));
-    const tooLong = userDataIssue(packedUserData(prepared.init).length);
+    const tooLong = scriptSizeIssue(prepared.init);
     const count = new Set([...otherTags, ...Object.keys(prepared.tags)]).size;
     const tooMany = `must add fewer tags: ${count} with those of the instance, of at most ${MAX_TAGS}`;
     const mistakes = [

@@ -3,11 +3,11 @@ import { volumeId } from '../core/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../core/json.js';
 import { type Mistake, quoted } from '../core/schema-issues.js';
 import { ORDER_TAG, VOLUME_TAG } from '../core/tags.js';
-import { packedUserData } from '../core/user-data.js';
 import type { Disk, Flavor, FlavorRegistry } from '../ports/flavor.js';
 import { declaredVolumes } from './declared-volumes.js';
-import { MAX_TAGS, userDataIssue } from './ec2-instance.js';
+import { MAX_TAGS } from './ec2-instance.js';
 import { ownScript } from './own-script.js';
+import { scriptSizeIssue } from './script-size.js';
 import { MAX_VOLUMES, type VolumesProperties, volumesSchema } from './volumes-schema.js';
 
 /** Volumes of a group: all are on record in one item of the table. */
@@ -150,7 +150,7 @@ export const volumeFlavorMistakes = (
           message: 'needs a boot script that begins with "#!", since the volumes are mounted before it',
         },
       ];
-    const tooLong = userDataIssue(packedUserData(flavors.withDisks(disks, script)).length);
+    const tooLong = scriptSizeIssue(flavors.withDisks(disks, script));
     if (tooLong !== undefined)
       return [{ path: path('Volumes'), message: `${tooLong}, with what mounts them` }];
   }

@@ -2,11 +2,11 @@ import type { GroupSpec } from '../core/group-spec.js';
 import { isJsonObject, type Json, type JsonObject } from '../core/json.js';
 import { type Mistake, quoted } from '../core/schema-issues.js';
 import { WARM_TAG } from '../core/tags.js';
-import { packedUserData } from '../core/user-data.js';
 import type { Flavor, FlavorRegistry } from '../ports/flavor.js';
-import { MAX_TAGS, userDataIssue } from './ec2-instance.js';
+import { MAX_TAGS } from './ec2-instance.js';
 import type { WarmProperties } from './group-schema.js';
 import { ownScript } from './own-script.js';
+import { scriptSizeIssue } from './script-size.js';
 
 const propertiesOf = (instance: Json | undefined): JsonObject =>
   isJsonObject(instance) && isJsonObject(instance.Properties) ? instance.Properties : {};
@@ -85,6 +85,6 @@ export const warmFlavorMistakes = (
           'must be a duration such as "10m" with this boot script: only after one that begins with "#!" the instance is turned off',
       },
     ];
-  const tooLong = userDataIssue(packedUserData(flavors.untilReady(script)).length);
+  const tooLong = scriptSizeIssue(flavors.untilReady(script));
   return tooLong === undefined ? [] : [{ path, message: `${tooLong}, with what turns the instance off` }];
 };

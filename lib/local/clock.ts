@@ -122,11 +122,12 @@ export function virtualClock(start: Instant, options: { readonly stallMs?: numbe
   };
 
   const quiet = async (): Promise<void> => {
-    do {
-      if (running.size > 0) await allPaused();
+    for (;;) {
       // One turn of the event loop: whoever awaited the process that just ended resumes, and may be a process again.
       await new Promise((resolve) => setImmediate(resolve));
-    } while (running.size > 0);
+      if (running.size === 0) return;
+      await allPaused();
+    }
   };
 
   const allPaused = (): Promise<void> =>

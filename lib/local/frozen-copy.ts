@@ -23,6 +23,9 @@ function fieldsOf(value: object): object {
   if (prototype !== Object.prototype && prototype !== null) {
     throw new TypeError(`a table stores plain data only, not a ${value.constructor.name}`);
   }
-  const present = Object.entries(value).filter(([, inner]) => isPresent(inner));
-  return Object.fromEntries(present.map(([key, inner]) => [key, copyOf(inner)]));
+  const fields = value as Readonly<Record<string, unknown>>;
+  // Assigned, it would set the prototype.
+  const copy: Record<string, unknown> = Object.hasOwn(value, '__proto__') ? { ['__proto__']: null } : {};
+  for (const key in fields) if (isPresent(fields[key])) copy[key] = copyOf(fields[key]);
+  return copy;
 }

@@ -71,10 +71,12 @@ function serviceOf(client: RoutableClient): string {
 
 /** A deep copy of plain data; bytes are copied, anything with a class of its own (a stream, a date) is passed on. */
 function copied(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(copied);
   if (value instanceof Uint8Array) return value.slice();
-  if (typeof value !== 'object' || value === null) return value;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, copied(inner)]));
+  const copy: Record<string, unknown> = { ...value };
+  for (const key in copy) if (typeof copy[key] === 'object') copy[key] = copied(copy[key]);
+  return copy;
 }

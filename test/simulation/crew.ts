@@ -1,6 +1,7 @@
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { fileURLToPath } from 'node:url';
+import { withBundled } from './bundled.js';
+import type { Mutant } from './mutants.js';
 import type { Violation } from './violation.js';
 
 /** How the story of one seed went. */
@@ -17,18 +18,24 @@ export interface Shift {
   readonly step: number;
 }
 
-/** In a process where the code is broken on purpose, when a mutant is named. */
-const workerOf = (mutant: string | undefined): string =>
-  fileURLToPath(new URL(mutant === undefined ? './worker.ts' : './mutant-worker.ts', import.meta.url));
+type OnReport = (report: Report) => 'go on' | 'stop';
 
 /** Plays the stories of many seeds, a process for each core. Ends early when `onReport` says so. */
-export const playAll = async (
+export const playAll = (
+  seeds: Pick<Shift, 'from' | 'to'>,
+  onReport: OnReport,
+  mutant?: Mutant,
+): Promise<void> => withBundled('./worker.ts', mutant, (program) => playBy(program, seeds, onReport));
+
+const playBy = async (
+  program: string,
   { from, to }: Pick<Shift, 'from' | 'to'>,
-  onReport: (report: Report) => 'go on' | 'stop',
+  onReport: OnReport,
 ): Promise<void> => {
   const count = Math.min(availableParallelism(), Math.max(1, to - from));
   const workers = Array.from({ length: count }, () =>
-    fork(workerOf(process.env.HOLDFAST_MUTANT), { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] }),
+    // Nearly all that a story makes dies young.
+    fork(program, { execArgv: ['--max-semi-space-size=64'], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] }),
   );
   try {
     await Promise.all(

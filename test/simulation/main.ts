@@ -76,8 +76,8 @@ const playOne = async (seed: number): Promise<number> => {
     say(JSON.stringify(story, undefined, 2));
     return 0;
   }
-  const { lines, violations, digest } = await runStory(story, values.trace);
-  for (const line of lines) say(line);
+  const { lines, violations, digest } = await runStory(story);
+  if (values.trace) for (const line of lines) say(line);
   tell(story);
   for (const violation of violations) say(told(violation));
   say(`seed ${seed}: ${violations.length} violations, digest ${digest}`);

@@ -26,7 +26,7 @@ describe('the simulation', () => {
 
   it('plays a seed the same way twice, line by line', async () => {
     const story = storyOf(5);
-    const [first, second] = [await runStory(story, true), await runStory(story, true)];
+    const [first, second] = [await runStory(story), await runStory(story)];
     expect(second.lines).toEqual(first.lines);
     expect(second.digest).toBe(first.digest);
   });

@@ -9,13 +9,13 @@ export interface Outcome {
   readonly violations: readonly Violation[];
   /** Of everything that happened. */
   readonly digest: string;
-  /** What happened, when asked for. */
+  /** What happened. */
   readonly lines: readonly string[];
 }
 
 /** Plays a story to its end, or to the first violation. */
-export const runStory = async (story: Story, keepLines = false): Promise<Outcome> => {
-  const world = await startSimulatedWorld(story, keepLines);
+export const runStory = async (story: Story): Promise<Outcome> => {
+  const world = await startSimulatedWorld(story);
   try {
     settleNeighbours(world);
     const start = world.clock.now();

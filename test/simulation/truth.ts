@@ -3,7 +3,7 @@ import type { BookEntry } from '../../lib/local/ec2/books.js';
 import type { InstanceSight } from '../../lib/local/ec2/index.js';
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
 import { bootDisks } from '../../lib/local/models/disks.js';
-import type { Models } from '../../lib/local/models/index.js';
+import type { ClusterTruth, Models } from '../../lib/local/models/index.js';
 
 const LIVE: ReadonlySet<string> = new Set(['pending', 'running', 'stopping', 'stopped']);
 
@@ -71,11 +71,16 @@ export class Truth {
 
   /** To be called often: what changes between two looks is noticed at the second, or when somebody asks about it. */
   look(): void {
-    for (const sight of this.#cloud.ec2.instances()) this.#note(sight);
+    const clusters = this.#clusters();
+    for (const sight of this.#cloud.ec2.instances()) this.#note(sight, clusters);
   }
 
-  #note(sight: InstanceSight): void {
-    const available = this.#isAvailable(sight);
+  #clusters(): readonly ClusterTruth[] {
+    return this.#models?.clusters() ?? [];
+  }
+
+  #note(sight: InstanceSight, clusters = this.#clusters()): void {
+    const available = this.#isAvailable(sight, clusters);
     if (available) this.#served.add(sight.id);
     if (this.#since.get(sight.id)?.available !== available)
       this.#since.set(sight.id, { available, at: this.#cloud.clock.now() });
@@ -162,9 +167,9 @@ export class Truth {
     return sight !== undefined && this.#isAvailable(sight);
   }
 
-  #isAvailable({ id, state, checks, instanceProfile }: InstanceSight): boolean {
+  #isAvailable({ id, state, checks, instanceProfile }: InstanceSight, clusters = this.#clusters()): boolean {
     if (state !== 'running' || this.unprepared.has(id)) return false;
-    for (const { members, decides } of this.#models?.clusters() ?? []) {
+    for (const { members, decides } of clusters) {
       const member = members.find(({ instance }) => instance === id);
       if (member !== undefined) return member.reachable && decides && this.#hasDisks(id);
     }

@@ -14,16 +14,19 @@ const byRule = ({ rule }: Mutant, { violations }: Report): Violation | undefined
 
 /** The report of the lowest seed that notices, however the workers share them. */
 const firstToNotice = async (mutant: Mutant): Promise<Report | undefined> => {
-  process.env.HOLDFAST_MUTANT = JSON.stringify(mutant);
   const reports: Report[] = [];
   let first: Report | undefined;
-  await playAll({ from: 1, to: 1 + MOST_SEEDS }, (report) => {
-    reports.push(report);
-    if (byRule(mutant, report) !== undefined && report.seed < (first?.seed ?? Number.POSITIVE_INFINITY))
-      first = report;
-    const before = first?.seed ?? Number.POSITIVE_INFINITY;
-    return reports.filter(({ seed }) => seed < before).length === before - 1 ? 'stop' : 'go on';
-  });
+  await playAll(
+    { from: 1, to: 1 + MOST_SEEDS },
+    (report) => {
+      reports.push(report);
+      if (byRule(mutant, report) !== undefined && report.seed < (first?.seed ?? Number.POSITIVE_INFINITY))
+        first = report;
+      const before = first?.seed ?? Number.POSITIVE_INFINITY;
+      return reports.filter(({ seed }) => seed < before).length === before - 1 ? 'stop' : 'go on';
+    },
+    mutant,
+  );
   return first;
 };
 

@@ -3,6 +3,8 @@ import type { Report, Shift } from './crew.js';
 import { storyOf } from './generate.js';
 import { runStory } from './run-story.js';
 
+// Its parent may be stopped at any time.
+process.once('disconnect', () => process.exit());
 process.once('message', ({ from, to, step }: Shift) => {
   void play(from, to, step).then(() => process.exit(0));
 });

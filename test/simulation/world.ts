@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Method, Params, RpcResponse } from '../../lib/app/api-types.js';
 import { groupId } from '../../lib/core/ids.js';
 import { type VirtualClock, virtualClock } from '../../lib/local/clock.js';
@@ -40,9 +40,9 @@ export interface SimulatedWorld {
   /** Answers for hooks. */
   readonly handler: HookHandler;
   readonly violations: Violation[];
-  /** Lines of what happened, when they are kept. */
+  /** What happened. */
   readonly lines: string[];
-  /** Of every line, kept or not. */
+  /** Of all lines. */
   digest(): string;
   /** Milliseconds since the start. */
   since(): number;
@@ -66,17 +66,12 @@ const TIMING = {
 /** What nobody need have noticed yet: a sweep and its probe, each a minute, and what they take. */
 const BLIND_MS = 180_000;
 
-export const startSimulatedWorld = async (story: Story, keepLines: boolean): Promise<SimulatedWorld> => {
+export const startSimulatedWorld = async (story: Story): Promise<SimulatedWorld> => {
   const clock = virtualClock(START);
   const violations: Violation[] = [];
   const lines: string[] = [];
-  const hash = createHash('sha256');
   const since = () => clock.now() - START;
-  const note = (line: string) => {
-    const whole = `${(since() / 1000).toFixed(3)} ${line}`;
-    hash.update(whole);
-    if (keepLines) lines.push(whole);
-  };
+  const note = (line: string) => void lines.push(`${(since() / 1000).toFixed(3)} ${line}`);
   const blame = (rule: Rule, message: string) => {
     note(`VIOLATION ${rule}: ${message}`);
     violations.push({ rule, message, at: since() });
@@ -191,7 +186,7 @@ export const startSimulatedWorld = async (story: Story, keepLines: boolean): Pro
     handler,
     violations,
     lines,
-    digest: () => hash.copy().digest('hex').slice(0, 16),
+    digest: () => hash('sha256', lines.join('')).slice(0, 16),
     since,
     note,
     blame,

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   BatchEntryIdsNotDistinct,
   BatchRequestTooLong,
@@ -45,7 +45,7 @@ const client = { $fault: 'client', $metadata: { httpStatusCode: 400 } } as const
 const invalid = (message: string) =>
   new SQSServiceException({ ...client, name: 'InvalidParameterValue', message });
 const bytes = (text: string | undefined): number => Buffer.byteLength(text ?? '');
-const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
+const md5 = (text: string): string => hash('md5', text);
 
 /** SQS's standard queues with delays, visibility timeouts and dead-letter queues. */
 export function localSqs(world: {

@@ -1,0 +1,16 @@
+import { hash } from 'node:crypto';
+import { packedUserData } from '../core/user-data.js';
+import { userDataIssue } from './ec2-instance.js';
+
+const KEPT = 2_000;
+/** By the hash of a script. Packing is most of the time that reading a cluster's spec takes, and its revisions share scripts. */
+const sizes = new Map<string, number>();
+
+/** Why a boot script is too long for EC2, even packed; `undefined` when it fits. */
+export const scriptSizeIssue = (script: string): string | undefined => {
+  const key = hash('sha256', script);
+  const size = sizes.get(key) ?? packedUserData(script).length;
+  if (sizes.size >= KEPT) sizes.clear();
+  sizes.set(key, size);
+  return userDataIssue(size);
+};
