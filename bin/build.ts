@@ -1,6 +1,6 @@
 /** Builds `dist`: the lambdas, the template, the CLI, the console's page, the library and its declarations. `npm run build`; also before every synth. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
@@ -43,22 +43,21 @@ export async function buildLambdas(into: string = join(DIST, 'lambdas')): Promis
   rmSync(into, { recursive: true, force: true });
   mkdirSync(into, { recursive: true });
   writeFileSync(join(into, DOCUMENTS_FILE), `${JSON.stringify(builtDocuments(), undefined, 2)}\n`);
-  return Promise.all(
-    LAMBDAS.map(async (name) => {
-      const built = await build({
-        ...COMMON,
-        entryPoints: [join('lambdas', `${name}.ts`)],
-        outfile: join(into, name, 'index.mjs'),
-        banner: { js: REQUIRE },
-        minify: true,
-        keepNames: true,
-        mainFields: ['module', 'main'],
-        legalComments: 'none',
-        plugins: [inlineShell, lambdaCredentials, slimBundle],
-      });
-      return { name, bytes: sizeOf(built.metafile?.outputs) };
-    }),
-  );
+  // In one build the SDK is parsed once, which is most of the work.
+  await build({
+    ...COMMON,
+    entryPoints: Object.fromEntries(LAMBDAS.map((name) => [`${name}/index`, join('lambdas', `${name}.ts`)])),
+    outdir: into,
+    outExtension: { '.js': '.mjs' },
+    metafile: false,
+    banner: { js: REQUIRE },
+    minify: true,
+    keepNames: true,
+    mainFields: ['module', 'main'],
+    legalComments: 'none',
+    plugins: [inlineShell, lambdaCredentials, slimBundle],
+  });
+  return LAMBDAS.map((name) => ({ name, bytes: statSync(join(into, name, 'index.mjs')).size }));
 }
 
 /** The CLI and the library, whose packages npm installs beside them. */
