@@ -25,7 +25,10 @@ describeOnMoto('a trial of an account', (step, server) => {
   let account: Account;
   const words = (...options: readonly string[]) => ['--import', 'tsx', 'bench/aws/main.ts', ...options];
   const tryAws = (...options: readonly string[]): Promise<Ran> =>
-    run(process.execPath, words(...options), { cwd: account.checkout, env: server().env });
+    run(process.execPath, words(...options), {
+      cwd: account.checkout,
+      env: { ...server().env, CDK_VALIDATION: 'true' },
+    });
   const stacks = async () => {
     const names = ['--query', 'Stacks[].StackName', '--output', 'text'];
     return (await account.aws('cloudformation', 'describe-stacks', ...names)).split(/\s+/).filter(Boolean);

@@ -15,11 +15,19 @@ function valueSize(value: unknown): number {
   return 1;
 }
 
+/** Of what the table holds, which is frozen through and through. */
+const sizes = new WeakMap<Fields, number>();
+
 /** Bytes of an item: attribute names and values. */
-export const itemSize = (item: Fields): number =>
-  Object.entries(item)
-    .filter(([, value]) => value !== undefined)
-    .reduce((sum, [name, value]) => sum + Buffer.byteLength(name) + valueSize(value), 0);
+export function itemSize(item: Fields): number {
+  const known = sizes.get(item);
+  if (known !== undefined) return known;
+  let size = 0;
+  for (const name in item)
+    if (item[name] !== undefined) size += Buffer.byteLength(name) + valueSize(item[name]);
+  if (Object.isFrozen(item)) sizes.set(item, size);
+  return size;
+}
 
 /** Attributes that put an item into an index; both indexes project all of it. */
 const INDEX_KEYS: readonly (readonly string[])[] = [

@@ -61,19 +61,19 @@ export function dynamoInProcess(tables: Tables = keptTables()): DynamoInProcess 
     },
     PutItem: (request) => {
       const table = tableOf(request.TableName);
-      const before = checked(request, table.get(request.Item));
+      const before = checked(meant(request).holds, table.get(request.Item));
       return wrote(request, [before, table.put(sized(request.Item))]);
     },
     UpdateItem: (request) => {
       const table = tableOf(request.TableName);
-      const { updated } = meant(request);
-      const before = checked(request, table.get(request.Key));
+      const { holds, updated } = meant(request);
+      const before = checked(holds, table.get(request.Key));
       const item = table.put(sized({ ...updated(before ?? {}), ...request.Key }));
       return { Attributes: item, ...wrote(request, [before, item]) };
     },
     DeleteItem: (request) => {
       const table = tableOf(request.TableName);
-      const before = checked(request, table.get(request.Key));
+      const before = checked(meant(request).holds, table.get(request.Key));
       table.delete(request.Key);
       return { ...(before && { Attributes: before }), ...wrote(request, [before]) };
     },
@@ -149,8 +149,8 @@ function meant(request: Request) {
 }
 
 /** @returns the item as it is. @throws {ConditionalCheckFailedException} */
-function checked(request: Request, item: Fields | undefined): Fields | undefined {
-  if (meant(request).holds(item ?? {})) return item;
+function checked(holds: (item: Fields) => boolean, item: Fields | undefined): Fields | undefined {
+  if (holds(item ?? {})) return item;
   throw new ConditionalCheckFailedException({
     message: 'The conditional request failed',
     $metadata: { httpStatusCode: 400 },

@@ -51,7 +51,29 @@ export function interceptDynamo(
   // It walks every output for its log, even when nobody logs.
   client.middlewareStack.remove('loggerMiddleware');
   stack.add(middleware, { step: 'initialize', priority: 'low', name: 'interceptedLocally' });
-  return client;
+  return Object.assign(client, { send: cachedSend(client) });
+}
+
+type Handler = (called: Called) => Promise<{ readonly output: Fields }>;
+
+/** A command of the plain client; one of the document client holds it, with the same input. */
+interface Command extends Called {
+  readonly clientCommand?: Command;
+  resolveMiddleware(stack: unknown, config: unknown): Handler;
+}
+
+/**
+ * What `cacheMiddleware` does for other clients. The document client refuses that option for the sake of its marshalling, which is
+ * never reached here; to put its middleware together takes longer than the table's answer.
+ */
+function cachedSend({ middlewareStack, config }: DynamoDBDocumentClient) {
+  const handlers = new Map<unknown, Handler>();
+  return (given: Command): Promise<Fields> => {
+    const command = given.clientCommand ?? given;
+    const handler = handlers.get(command.constructor) ?? command.resolveMiddleware(middlewareStack, config);
+    handlers.set(command.constructor, handler);
+    return handler(command).then(({ output }) => output);
+  };
 }
 
 const SDK_ATTEMPTS = 3;

@@ -1,6 +1,6 @@
 """A stack: resources are made, changed and deleted in the order of their references; a failure is rolled back."""
 
-import copy, threading, traceback, uuid
+import copy, json, threading, traceback, uuid
 from dataclasses import dataclass, field
 from datetime import datetime
 from moto.cloudformation.models import Stack as MotoStack
@@ -23,7 +23,12 @@ class Resource:
 
 
 def parse(body):
-    return body if isinstance(body, dict) else MotoStack.parse_template(body)
+    if isinstance(body, dict):
+        return body
+    try:
+        return json.loads(body)  # moto reads JSON as YAML, which takes seconds
+    except ValueError:
+        return MotoStack.parse_template(body)
 
 
 def in_order(wanted):

@@ -60,6 +60,8 @@ const environment = (endpoint: string, folder: string): NodeJS.ProcessEnv => ({
   AWS_SHARED_CREDENTIALS_FILE: join(folder, 'none'),
   CDK_DISABLE_CLI_TELEMETRY: 'true',
   CDK_NOTICES: 'false',
+  // Seconds at each synth. `cdk synth` and test/infra validate the same constructs.
+  CDK_VALIDATION: 'false',
   CDK_REQUIRE_APPROVAL: 'never',
   NODE_NO_WARNINGS: '1',
   NO_COLOR: '1',

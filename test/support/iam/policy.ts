@@ -52,14 +52,27 @@ export function readStatements(document: unknown): readonly Statement[] {
   });
 }
 
-const appliesTo = (statement: Statement, { action, resource, context }: Question): boolean =>
-  statement.actions.some((it) => matchesWildcard(it.toLowerCase(), action.toLowerCase())) &&
+const byAction = new WeakMap<readonly Statement[], Map<string, readonly Statement[]>>();
+
+/** Those that name an action. Kept, since each call of a scenario asks. */
+function naming(statements: readonly Statement[], action: string): readonly Statement[] {
+  const known = byAction.get(statements) ?? new Map<string, readonly Statement[]>();
+  const found =
+    known.get(action) ??
+    statements.filter(({ actions }) =>
+      actions.some((it) => matchesWildcard(it.toLowerCase(), action.toLowerCase())),
+    );
+  byAction.set(statements, known.set(action, found));
+  return found;
+}
+
+const appliesTo = (statement: Statement, { resource, context }: Question): boolean =>
   statement.resources.some((it) => (resource === '*' ? it === '*' : matchesArn(it, resource))) &&
   conditionHolds(statement.condition, context);
 
 /** IAM's logic within one account: an explicit deny wins, and what nothing allows is denied. */
 export function judge(statements: readonly Statement[], question: Question): Verdict {
-  const applying = statements.filter((it) => appliesTo(it, question));
+  const applying = naming(statements, question.action).filter((it) => appliesTo(it, question));
   if (applying.some((it) => it.effect === 'Deny')) return { decision: 'denied', by: 'an explicit deny' };
   if (applying.length === 0) return { decision: 'denied', by: 'no statement that allows it' };
   return { decision: 'allowed', statements: applying };

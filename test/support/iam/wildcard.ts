@@ -2,6 +2,7 @@ const compiled = new Map<string, RegExp>();
 
 /** Whether a text matches a pattern in which `*` stands for any run of characters and `?` for any one. */
 export function matchesWildcard(pattern: string, text: string): boolean {
+  if (pattern === text) return true;
   const known = compiled.get(pattern) ?? compile(pattern);
   compiled.set(pattern, known);
   return known.test(text);
