@@ -131,6 +131,18 @@ describe('the boot script of a Kubernetes node, with stand-ins for kubeadm and a
     expect(second.read('var/log/holdfast.log')).not.toMatch(SECRET);
   });
 
+  it('keeps the data of a manager whose boot was broken off, while its API server is silent', () => {
+    const { machine } = world();
+    machine('i-0a').boot(MANAGER);
+    const second = machine('i-0b', '10.0.1.11');
+    second.boot(MANAGER);
+    second.forget('var/lib/holdfast/kubernetes');
+    second.silence();
+    second.boot(MANAGER);
+    expect(second.read('calls')).not.toContain('kubeadm reset');
+    expect(second.has('var/lib/holdfast/kubernetes')).toBe(true);
+  });
+
   it('joins a worker with a token of its own parameter, and writes nothing', () => {
     const { machine, parameter } = world();
     machine('i-0a').boot(MANAGER);

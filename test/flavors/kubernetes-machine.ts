@@ -20,7 +20,7 @@ body=$(sed -n 's/^data = "\\(.*\\)"$/\\1/p' | sed 's/\\\\\\(.\\)/\\1/g')
 field() { grep -o "\\"$1\\":\\"[^\\"]*\\"" <<<"$body" | head -n 1 | sed 's/^[^:]*:"//; s/"$//'; }
 file="$Store/$(field Name | tr / _)"
 case "$*" in
-  *GetParametersByPath*) under=$(field Path | tr / _); printf '{"Parameters":['; for one in "$Store/$under"_*; do [ ! -e "$one" ] || printf '{"Name":"%s","Value":"%s"}' "\${one##*/}" "$(cat "$one")"; done; printf ']}\\n200' ;;
+  *GetParametersByPath*) under=$(field Path | tr / _); printf '{"Parameters":['; for one in "$Store/$under"_*; do [ ! -e "$one" ] || printf '%s{"Name":"%s","Value":"%s"}' "$comma" "\${one##*/}" "$(cat "$one")"; comma=,; done; printf ']}\\n200' ;;
   *GetParameter*) if [ -e "$file" ]; then printf '{"Value":"%s"}\\n200' "$(cat "$file")"; else printf '{"__type":"ParameterNotFound"}\\n400'; fi ;;
   *PutParameter*) case $body in *'"Overwrite":false'*) [ ! -e "$file" ] || { printf '{"__type":"ParameterAlreadyExists"}\\n400'; exit; } ;; esac; printf %s "$(field Value)" >"$file"; printf '{}\\n200' ;;
 esac`;
@@ -36,13 +36,15 @@ case $words in
   *' upload-certs '*) cp "$config" "$Home/certs.yaml"; echo "Using certificate key: 0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef" ;;
   *' init '*) cp "$config" "$Home/init.yaml"; mkdir -p "$Home/etc/kubernetes/pki"; : >"$Home/etc/kubernetes/admin.conf"
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=kubernetes -keyout /dev/null -out "$Home/etc/kubernetes/pki/ca.crt" 2>/dev/null; echo "$printed" ;;
-  *' join '*) cp "$config" "$Home/join.yaml"; echo "$printed" ;;
+  *' join '*) [ ! -e "$Home/etc/kubernetes/admin.conf" ] || exit 1
+    cp "$config" "$Home/join.yaml"; mkdir -p "$Home/etc/kubernetes"; : >"$Home/etc/kubernetes/admin.conf"; echo "$printed" ;;
+  *' reset '*) rm "$Home/etc/kubernetes/admin.conf" ;;
 esac`;
 
 const TOOLS: Readonly<Record<string, string>> = {
   curl: CURL,
   kubeadm: KUBEADM,
-  kubectl: `[ -e "$Home/etc/kubernetes/admin.conf" ] && { case "$*" in *namespace*) printf 'uid-of-kube-system' ;; *) echo "kubectl $*" >>"$Home/calls" ;; esac; }`,
+  kubectl: `! rm "$Home/silent" 2>/dev/null && [ -e "$Home/etc/kubernetes/admin.conf" ] && { case "$*" in *namespace*) printf 'uid-of-kube-system' ;; *) echo "kubectl $*" >>"$Home/calls" ;; esac; }`,
   // Every API server is there.
   timeout: 'shift; case "$*" in */dev/tcp/*) exit 0 ;; *) exec "$@" ;; esac',
   containerd: 'echo "SystemdCgroup = false"',
@@ -88,6 +90,11 @@ export class KubernetesMachine {
       SelfAddress: this.#address,
     };
     spawnSync('bash', ['-s'], { input: here, env });
+  }
+
+  /** Its API server does not answer the next question. */
+  silence(): void {
+    writeFileSync(join(this.#home, 'silent'), '');
   }
 
   forget(path: string): void {

@@ -5,6 +5,8 @@
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
 Config=/run/holdfast-kubernetes
+# There once kubeadm has made this machine a node.
+Entered=$Done-entered
 trap 'rm -f "$Config"' EXIT
 
 answers() { timeout 3 bash -c "</dev/tcp/$1/6443" 2>/dev/null; }
@@ -42,16 +44,17 @@ point() {
 
 run_kubeadm() {
   timeout 420 kubeadm "$@" --config "$Config" 2>&1 | masked
-  [ "${PIPESTATUS[0]}" = 0 ] && return
+  if [ "${PIPESTATUS[0]}" = 0 ]; then
+    mkdir -p "${Entered%/*}" && : >"$Entered"
+    return 0
+  fi
+  rm -f "$Entered"
   timeout 120 kubeadm reset --force 2>&1 | masked
   return 1
 }
 
 # own_cluster: the id of the cluster whose control plane this node is of.
 own_cluster() { kube get namespace kube-system -o 'jsonpath={.metadata.uid}'; }
-
-# is_of CLUSTER: this node has founded or joined it; a boot that was broken off goes on from there.
-is_of() { [ "$Role" = manager ] && [ -e /etc/kubernetes/admin.conf ] && [ "$(own_cluster)" = "$1" ] && point "$Address" && announce; }
 
 # found: `cluster` last, since the others wait for it. When somebody was faster, this cluster is given up.
 found() {
@@ -73,10 +76,14 @@ found() {
 
 announce() { retry 120 put_parameter "$Path/managers/$Id" "$Address"; }
 
-# join CLUSTER: through any manager that answers.
+# join CLUSTER: through any manager that answers. A manager that has entered goes on from there, and waits while its API server is
+# silent: a second join would fail, and the reset after it would delete its copy of etcd's data.
 join() {
-  local token hash key address
-  ! is_of "$1" || return 0
+  local own token hash key address
+  if [ "$Role" = manager ] && [ -e /etc/kubernetes/admin.conf ]; then
+    own=$(own_cluster) || [ ! -e "$Entered" ] || return 1
+    [ "$own" != "$1" ] || { point "$Address" && announce; return; }
+  fi
   read -r token hash key < <(known "$Path/$Role-token")
   [ -n "$hash" ] || { say "cannot read the $Role token"; return 1; }
   for address in $(parameters_under "$Path/managers" | cut -d ' ' -f 2 | shuf); do
