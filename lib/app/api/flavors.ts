@@ -13,7 +13,7 @@ import { preparedNow } from '../plugin-pins.js';
 import type { Runtime } from '../runtime.js';
 import { overrideBreaker } from './lifecycle.js';
 import { ability, clusterOf, survivorOf } from './recover.js';
-import { knownGroup } from './require-group.js';
+import { knownGroup, requireConfirmed } from './require-group.js';
 
 const flavorNamed = (runtime: Runtime, name: string): Flavor => {
   const flavor = runtime.flavors.find(name);
@@ -122,11 +122,8 @@ export const recover = async (
   runtime: Runtime,
   params: Params<'Flavor.Recover'>,
 ): Promise<Result<'Flavor.Recover'>> => {
-  const { ID, Instance, Confirm } = params;
-  if (Confirm !== ID) {
-    const message = `${quoted(Confirm)} is not the group: give "${ID}" to confirm that its cluster is made anew`;
-    throw new InvalidInputError([{ path: 'Confirm', message }]);
-  }
+  const { ID, Instance } = params;
+  requireConfirmed(params, 'its cluster is made anew');
   const cluster = await clusterOf(runtime, ID);
   // Of a cluster of which nobody is left a new one can be founded, whatever its software.
   if (foundingPath(runtime, cluster.revision) === undefined) ability(cluster, 'recover');

@@ -1,6 +1,7 @@
-import { NotFoundError, RefusedError } from '../../core/errors.js';
+import { InvalidInputError, NotFoundError, RefusedError } from '../../core/errors.js';
 import type { GroupRecord } from '../../core/group-record.js';
 import { type GroupId, groupId } from '../../core/ids.js';
+import { quoted } from '../../core/schema-issues.js';
 import type { Runtime } from '../runtime.js';
 
 /** The group of an id, watched or not. @throws {NotFoundError} in InfraKit's words. */
@@ -20,3 +21,13 @@ export const watchedGroup = async (runtime: Runtime, id: string): Promise<GroupR
 
 const notWatched = (id: GroupId | string): NotFoundError =>
   new NotFoundError(`Group '${id}' is not being watched`);
+
+/** @param that what the user confirms by typing the group's id again. */
+export const requireConfirmed = (
+  { ID, Confirm }: { readonly ID: string; readonly Confirm: string },
+  that: string,
+): void => {
+  if (Confirm === ID) return;
+  const message = `${quoted(Confirm)} is not the group: give "${ID}" to confirm that ${that}`;
+  throw new InvalidInputError([{ path: 'Confirm', message }]);
+};

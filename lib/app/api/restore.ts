@@ -1,12 +1,12 @@
-import { InvalidInputError, RefusedError } from '../../core/errors.js';
+import { RefusedError } from '../../core/errors.js';
 import type { InstanceRecord } from '../../core/instance.js';
-import { quoted } from '../../core/schema-issues.js';
 import type { NodeTask } from '../../ports/flavor.js';
 import type { Params, Result } from '../api-types.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { overrideBreaker } from './lifecycle.js';
 import { type Cluster, clusterOf, run, toldAndWoken } from './recover.js';
+import { requireConfirmed } from './require-group.js';
 
 /** The others are no members of the new cluster, and are replaced. */
 const REPAIR_AFTERWARDS = '1h';
@@ -16,11 +16,8 @@ export const restore = async (
   runtime: Runtime,
   params: Params<'Flavor.Restore'>,
 ): Promise<Result<'Flavor.Restore'>> => {
-  const { ID, From, Confirm } = params;
-  if (Confirm !== ID) {
-    const message = `${quoted(Confirm)} is not the group: give "${ID}" to confirm that its cluster is made anew`;
-    throw new InvalidInputError([{ path: 'Confirm', message }]);
-  }
+  const { ID, From } = params;
+  requireConfirmed(params, 'its cluster is made anew');
   const cluster = await clusterOf(runtime, ID);
   taskOf(cluster, From);
   await memberFor(cluster);

@@ -1,4 +1,4 @@
-import { InvalidInputError, RefusedError, UnansweredError } from '../../core/errors.js';
+import { RefusedError, UnansweredError } from '../../core/errors.js';
 import { declaredSize } from '../../core/group-spec.js';
 import { quoted } from '../../core/schema-issues.js';
 import type { NodeTask } from '../../ports/flavor.js';
@@ -7,17 +7,15 @@ import { flavorContext } from '../health/ask-flavor.js';
 import { oldMembers } from '../health/ended-cluster.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { type Cluster, clusterOf, run, toldAndWoken } from './recover.js';
+import { requireConfirmed } from './require-group.js';
 
 /** Checked here, so that a mistake costs nothing; the quorum is for the members to check, right before. */
 export const retire = async (
   runtime: Runtime,
   params: Params<'Flavor.Retire'>,
 ): Promise<Result<'Flavor.Retire'>> => {
-  const { ID, Address, Confirm } = params;
-  if (Confirm !== ID) {
-    const message = `${quoted(Confirm)} is not the group: give "${ID}" to confirm that a member leaves its cluster`;
-    throw new InvalidInputError([{ path: 'Confirm', message }]);
-  }
+  const { ID, Address } = params;
+  requireConfirmed(params, 'a member leaves its cluster');
   taskOf(await clusterOf(runtime, ID), Address);
   return (await runtime.functions.call('reconcile', { retire: params })) as Result<'Flavor.Retire'>;
 };
