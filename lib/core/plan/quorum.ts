@@ -37,8 +37,8 @@ export const quorumKeeper = (situation: Situation): QuorumKeeper => {
       if (cluster === undefined) return refusalOf(revision, left, quorum.majorityOf);
       if (cluster.kind !== 'read') return lostOrUnread(situation);
       const voters = cluster.members.filter(({ votes }) => votes);
-      const isVoter = voters.some((member) => runsOn(entry.member, member));
-      if (!isVoter) return undefined;
+      const own = voters.find((member) => runsOn(entry.member, member));
+      if (own === undefined) return undefined;
       if (going !== undefined)
         return { kind: 'deferred', why: `${going} is leaving: one member of a quorum at a time` };
       const away = voters.find((member) => !runsOn(entry.member, member) && isAwaited(situation, member));
@@ -48,7 +48,9 @@ export const quorumKeeper = (situation: Situation): QuorumKeeper => {
           why: `${away.address} is to come back with its data: one member of a quorum at a time`,
         };
       const after = voters.filter(
-        (member) => serves(situation, member) && !runsOn(entry.member, member),
+        (member) =>
+          (serves(situation, member) || (!own.reachable && votesThoughFailed(situation, member))) &&
+          !runsOn(entry.member, member),
       ).length;
       return refusalOf(revision, after, voters.length);
     },
@@ -86,6 +88,13 @@ const serves = ({ members }: Situation, listed: ClusterMember): boolean => {
   const own = members.find(({ member, bucket }) => bucket !== 'gone' && runsOn(member, listed));
   return own === undefined || (own.member.everHealthy && !own.proving);
 };
+
+/** It will never be proved, and cannot go before a silent member is replaced: that one's end costs no vote, and does not wait for it. */
+const votesThoughFailed = ({ members }: Situation, listed: ClusterMember): boolean =>
+  listed.reachable &&
+  members.some(
+    ({ member, bucket, pastGrace }) => bucket === 'unhealthy' && pastGrace && runsOn(member, listed),
+  );
 
 const refusalOf = ({ quorum, spec }: Revision, left: number, listed: number): QuorumRefusal | undefined => {
   const majority = majorityOf(listed);
