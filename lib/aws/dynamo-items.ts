@@ -101,6 +101,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   disks: undefined,
   warm: undefined,
   drawn: undefined,
+  drawnAt: undefined,
 };
 
 /**

@@ -193,7 +193,7 @@ export interface InForce {
   readonly rollsSince?: number | undefined;
 }
 
-type Compared = Pick<InstanceRecord, 'configHash' | 'launchedAt' | 'adoptedUnder'>;
+type Compared = Pick<InstanceRecord, 'configHash' | 'launchedAt' | 'drawnAt' | 'adoptedUnder'>;
 
 /** Of another config, or launched before a restart was asked for; and not adopted so. */
 export const isOutdated = (member: Compared, declared: InForce): boolean =>
@@ -204,7 +204,8 @@ export const isAdoptedAsIs = (member: Compared, declared: InForce): boolean =>
   isOther(member, declared) && isAsAdopted(member, declared);
 
 const isOther = (member: Compared, { configHash, restartBefore }: InForce): boolean =>
-  member.configHash !== configHash || (restartBefore !== undefined && member.launchedAt < restartBefore);
+  member.configHash !== configHash ||
+  (restartBefore !== undefined && (member.drawnAt ?? member.launchedAt) < restartBefore);
 
 const isAsAdopted = ({ adoptedUnder }: Compared, { rolls, rollsSince = 0 }: InForce): boolean =>
   rolls === false || (adoptedUnder !== undefined && adoptedUnder >= rollsSince);

@@ -179,6 +179,8 @@ export interface InstanceRecord {
   readonly warm?: Warm;
   /** It was warm: started, not launched. */
   readonly drawn?: true;
+  /** When its start was ordered. EC2 started it between then and `launchedAt`. */
+  readonly drawnAt?: Instant;
 }
 
 /** Where the answer to each hook stands in a record. */

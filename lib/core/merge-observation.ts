@@ -169,7 +169,10 @@ const SKEW_MS = 10_000;
 
 /** It shows a member as it was before we started it: LaunchTime is that of the last start (EC2 API Reference, Instance). */
 const isBeforeStart = (record: InstanceRecord, { state, launchedAt }: InstanceDescription): boolean =>
-  record.drawn === true && !isUp(state) && isLive(state) && launchedAt < record.launchedAt - SKEW_MS;
+  record.drawn === true &&
+  !isUp(state) &&
+  isLive(state) &&
+  launchedAt < (record.drawnAt ?? record.launchedAt) - SKEW_MS;
 
 const shown = (
   record: InstanceRecord,

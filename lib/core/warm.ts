@@ -37,17 +37,18 @@ export const preparedByTime = (record: InstanceRecord, now: Instant): InstanceRe
     ? record
     : { ...record, warm: 'ready', healthReason: 'ready: it has had its time', healthSince: now };
 
-/** A warm member that is wanted now: from here on it is a new one that boots. */
-export const drawn = (record: InstanceRecord, { at, rollout }: StartOrder): InstanceRecord => {
+/** A warm member that is wanted now: a new one that boots. Its time to get healthy runs from `now`, however long the order has waited. */
+export const drawn = (record: InstanceRecord, { at, rollout }: StartOrder, now: Instant): InstanceRecord => {
   const { warm: _, stateReason: __, adoptedUnder: ___, ...rest } = record;
   return {
     ...rest,
     drawn: true,
+    drawnAt: at,
     state: 'pending',
-    launchedAt: at,
+    launchedAt: now,
     health: 'unknown',
     healthReason: 'booting: it was warm',
-    healthSince: at,
+    healthSince: now,
     everHealthy: false,
     unanswered: true,
     failureCounted: false,

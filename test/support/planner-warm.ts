@@ -42,5 +42,5 @@ const started = (
     at,
     reason,
   } as const;
-  return records.map((record) => (record.id === instance ? drawn(record, order) : record));
+  return records.map((record) => (record.id === instance ? drawn(record, order, at) : record));
 };

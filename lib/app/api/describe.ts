@@ -50,7 +50,7 @@ export const describe = async (
   const { allocation, flavor, updating } = revision.spec;
   const { status } = record;
   const freeze = freezeInForce(record, now);
-  const parted = partWarm(record, { members });
+  const parted = partWarm(record, { members }, now);
   const entries = classified(record, revision, [...parted.members, ...parted.warm], now);
   const filled = effectiveAllocation(revision.spec, parted.group, record.rollout, entries);
   return {

@@ -102,7 +102,7 @@ const seenOf = async (runtime: Runtime, id: string) => {
   const revision = await loadRevision(runtime, record);
   const present = (await runtime.store.instances(record.id)).filter(isPresent);
   // Warm ones serve nobody, and have nothing to leave.
-  const { members } = partWarm(record, { members: present });
+  const { members } = partWarm(record, { members: present }, runtime.clock.now());
   return { record, revision, members, entries: classified(record, revision, members, runtime.clock.now()) };
 };
 

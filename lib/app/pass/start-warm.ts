@@ -33,7 +33,7 @@ export const startWarm = async (state: PassState): Promise<void> => {
     closed.add(order.id);
     const record = state.records.find(({ id }) => id === order.instance);
     if (record?.warm === undefined) continue;
-    if (outcome.kind === 'done') changed.push(drawn(record, order));
+    if (outcome.kind === 'done') changed.push(drawn(record, order, now));
     else {
       events.push(failed(state, order, outcome.reason, now));
       if (outcome.kind === 'no-room') noRoom.push(fullPlace(state, record, outcome.reason, now));

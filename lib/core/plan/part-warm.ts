@@ -1,5 +1,5 @@
 import type { GroupRecord } from '../group-record.js';
-import type { InstanceId } from '../ids.js';
+import type { InstanceId, Instant } from '../ids.js';
 import { type InstanceRecord, isPresent } from '../instance.js';
 import type { Observation } from '../observation.js';
 import { endsInstance, type Order, type StartOrder } from '../order.js';
@@ -17,7 +17,11 @@ export interface Parted {
  * Nobody counts on warm members, and nothing that is decided about the others is about them. One that an open order starts is
  * among the others, as the new one that it is about to be.
  */
-export const partWarm = (group: GroupRecord, { members }: Pick<Observation, 'members'>): Parted => {
+export const partWarm = (
+  group: GroupRecord,
+  { members }: Pick<Observation, 'members'>,
+  now: Instant,
+): Parted => {
   const starting = new Map(
     group.orders.flatMap((order): [InstanceId, StartOrder][] =>
       order.kind === 'start' ? [[order.instance, order]] : [],
@@ -39,7 +43,7 @@ export const partWarm = (group: GroupRecord, { members }: Pick<Observation, 'mem
       .filter(({ id }) => !ids.has(id))
       .map((member) => {
         const order = orderFor(member);
-        return order === undefined ? member : drawn(member, order);
+        return order === undefined ? member : drawn(member, order, now);
       }),
     warm,
   };

@@ -38,7 +38,7 @@ export const planGroup = (
   now: Instant,
 ): Plan => {
   const group = withClosedPools(record, [declared, observed.steady], observed.members, now);
-  const { group: serving, members, warm } = partWarm(group, observed);
+  const { group: serving, members, warm } = partWarm(group, observed, now);
   const plan = planMembers(serving, declared, { ...observed, members }, now);
   const hasPool = declared.spec.warm !== undefined || warm.length > 0 || serving !== group;
   return hasPool ? planWarm(plan, { group, revision: declared, warm, now }) : plan;
