@@ -64,10 +64,15 @@ const reconnectAll = ({ models, cloud }: SimulatedWorld): void => {
   for (const { id, state } of cloud.ec2.instances()) if (state === 'running') models.reconnect(id);
 };
 
-/** EC2 has its data again. Until then such a member is unknown, and nothing is done to one by itself: that needs an operator. */
-const findChecksAgain = ({ cloud: { ec2 } }: SimulatedWorld): void => {
-  for (const { id, state, checks } of ec2.instances())
-    if (state === 'running' && checks.instance === 'insufficient-data') ec2.others.heal(id);
+/**
+ * EC2's checks come to a verdict. Until then a member that has served, or was adopted, is unknown, and nothing is done to one by itself: that
+ * needs an operator.
+ */
+const findChecksAgain = ({ cloud: { ec2 }, truth }: SimulatedWorld): void => {
+  for (const { id, state, checks, checksEndAs } of ec2.instances()) {
+    const isStuck = checksEndAs === 'initializing' && truth.adopted.has(id);
+    if (state === 'running' && (checks.instance === 'insufficient-data' || isStuck)) ec2.others.heal(id);
+  }
 };
 
 /** Thaw everything, and declare something that can be had. */

@@ -21,6 +21,7 @@ export interface OrderWitnessParts {
   readonly now: () => number;
   /** How long what happened may be unknown to anybody: sweep, probe and the story's lag. */
   readonly blindMs: number;
+  readonly note: (line: string) => void;
   readonly blame: (rule: Rule, message: string) => void;
 }
 
@@ -60,6 +61,10 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
     const added = orders.filter(({ id }) => !there.has(id));
     if (added.length === 0) return;
     const name = `${stack} "${before.id}"`;
+    for (const order of added)
+      parts.note(
+        `${name} orders: ${order.kind} ${order.kind === 'launch' ? order.count : order.instance}, ${order.reason}`,
+      );
     const seen = known.get(key(before.id));
     if (seen?.fence !== before.fence)
       blame('fence', `${name}: written under fence ${seen?.fence}, the lease is ${before.fence}`);
@@ -113,9 +118,10 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       return store.putHook(group, id, field, value, before);
     },
     putInstances: async (group, records, fence) => {
-      for (const { id, everHealthy } of records)
-        if (everHealthy && parts.truth.unprepared.has(id))
-          blame('unanswered', `${stack} "${group}": ${id} serves`);
+      for (const { id } of records.filter(({ everHealthy }) => everHealthy)) {
+        parts.truth.calledHealthy(id);
+        if (parts.truth.unprepared.has(id)) blame('unanswered', `${stack} "${group}": ${id} serves`);
+      }
       return store.putInstances(group, records, fence);
     },
     create: async (record) => {

@@ -26,6 +26,8 @@ export class Truth {
   readonly surplus = new Set<string>();
   /** Others took their group's tag away at some time. */
   readonly untagged = new Set<string>();
+  /** Volumes of members that were called healthy. */
+  readonly servedWith = new Set<string>();
   /** Their group was unwatched while they ran. */
   readonly #freed = new Set<string>();
   /** Launched so shortly before their group was watched again that reads need not have shown them to it. */
@@ -84,6 +86,11 @@ export class Truth {
     if (available) this.#served.add(sight.id);
     if (this.#since.get(sight.id)?.available !== available)
       this.#since.set(sight.id, { available, at: this.#cloud.clock.now() });
+  }
+
+  /** A pass has called it healthy. */
+  calledHealthy(id: string): void {
+    for (const volume of this.#disksOf(id)) this.servedWith.add(volume);
   }
 
   /** A group is not watched any more: its instances stay as they are. */
@@ -178,11 +185,17 @@ export class Truth {
     return checks.instance === 'ok' && checks.system === 'ok' && this.#hasDisks(id);
   }
 
+  #disksOf(id: string): readonly string[] {
+    const disks =
+      this.#disks.get(id) ?? bootDisks(this.#cloud.ec2.instance(id)?.userData).map(({ volume }) => volume);
+    this.#disks.set(id, disks);
+    return disks;
+  }
+
   /** Whoever boots for a volume is of no use without it. */
   #hasDisks(id: string): boolean {
     const { ec2 } = this.#cloud;
-    const wanted = this.#disks.get(id) ?? bootDisks(ec2.instance(id)?.userData).map(({ volume }) => volume);
-    this.#disks.set(id, wanted);
+    const wanted = this.#disksOf(id);
     if (wanted.length === 0) return true;
     const held = ec2.volumes().filter(({ attachment }) => attachment?.instance === id);
     return wanted.every((volume) =>

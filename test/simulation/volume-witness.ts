@@ -8,6 +8,7 @@ import type { SimulatedWorld } from './world.js';
 
 interface Parts {
   readonly cloud: LocalCloud;
+  readonly truth: SimulatedWorld['truth'];
   readonly blame: SimulatedWorld['blame'];
 }
 
@@ -38,7 +39,7 @@ export const watchVolumes = (
 });
 
 /** Volumes and who waits for them, by EC2's own books. */
-export const witnessVolumes = ({ cloud, blame }: Parts) => {
+export const witnessVolumes = ({ cloud, truth, blame }: Parts) => {
   const { ec2 } = cloud;
   const formatted = new Map<string, number>();
   ec2.books.onChange((entry, before) => {
@@ -61,7 +62,8 @@ export const witnessVolumes = ({ cloud, blame }: Parts) => {
     }
   });
   ec2.onAttached(({ id, formats }) => {
-    if (formats > 1 && formatted.get(id) !== formats) blame('format', `${id} is formatted again`);
+    if (formats > 1 && formatted.get(id) !== formats && truth.servedWith.has(id))
+      blame('format', `${id} is formatted again`);
     formatted.set(id, formats);
   });
   return {

@@ -137,6 +137,7 @@ export const startSimulatedWorld = async (story: Story): Promise<SimulatedWorld>
             truth,
             now: () => clock.now(),
             blindMs: BLIND_MS + story.lagMs,
+            note,
             blame,
           }),
           onlyFunctions(scripted),
@@ -153,7 +154,7 @@ export const startSimulatedWorld = async (story: Story): Promise<SimulatedWorld>
   const planes = { one: await deploy('one'), two: await deploy('two') };
   const witness = witnessCalls({ cloud, planes, truth, blame });
   witnessLaunches({ cloud, planes, truth, blame, note });
-  const disks = witnessVolumes({ cloud, blame });
+  const disks = witnessVolumes({ cloud, truth, blame });
   const kept = witnessKept({ cloud, models: machines, planes, blame });
   const noteTrouble = witnessReclaims({
     cloud,
