@@ -285,7 +285,7 @@ export const groupFields = {
   Refresh: lifetimeSchema
     .meta({
       description:
-        'How often images behind aliases, and the version of a launch template, are looked up anew: if one has moved, all instances are replaced as `group restart` does',
+        'How often images behind aliases, and the version of a launch template, are looked up again: if one has moved, all instances are replaced as `group restart` does',
       absent: 'never: only by a commit or restart',
       examples: ['30d'],
     })

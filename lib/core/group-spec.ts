@@ -148,7 +148,7 @@ export interface GroupSpec {
   readonly ephemeral?: true;
   /** Members are replaced when they are this old. */
   readonly lifetimeSeconds?: number;
-  /** How often names of images are looked up anew. */
+  /** How often names of images are looked up again. */
   readonly refreshSeconds?: number;
   /** Names of images stand for what another group has been healthy with for so long. */
   readonly imagesFrom?: { readonly group: GroupId; readonly healthySeconds: number };

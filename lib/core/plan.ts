@@ -116,7 +116,7 @@ export interface Plan {
   readonly superseded?: Rollout;
   /** The rollout failed and the steady revision is to be committed again. */
   readonly rollBack?: { readonly reason: string };
-  /** Names of images are to be looked up anew. */
+  /** Names of images are to be looked up again. */
   readonly refreshes?: true;
   /** What the state machine of the rollout does next. */
   readonly pace?: Pace;

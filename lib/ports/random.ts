@@ -1,4 +1,4 @@
-/** Luck as the shell sees it; seeded in tests. */
+/** Randomness as the shell sees it; seeded in tests. */
 export interface Random {
   /** A fresh id: 22 to 36 of `[0-9A-Za-z-]`, never repeated. */
   id(): string;

@@ -18,7 +18,7 @@ export const RULES = {
   cause: 'nothing is destroyed without a cause in the world or a command',
   protected: 'no member that a user protects goes for a smaller size, a roll, its age or advice of EC2',
   standby: 'no member that stands by is ended',
-  forgotten: 'nothing stays set aside when its time is over',
+  forgotten: 'nothing stays set aside for longer than a user asked',
   evacuated:
     'nothing is launched into an evacuated zone, and nobody leaves one before others are of use elsewhere',
   warm: 'nobody is started who serves already, or waited with another config, and nobody is stopped who serves',
@@ -41,7 +41,7 @@ export const RULES = {
   zone: 'nobody is launched in another zone than that of its volumes',
   kept: 'no volume leaves the record, or gets another in its place, without a command',
   listed: 'no member leaves the list of its cluster while its disk comes back with another instance',
-  format: 'nothing is formatted twice',
+  format: 'no disk is formatted again once a healthy member has had it',
   error: 'nothing fails with an error that nobody has thought of',
   event: 'everything refused or failed leaves an event, with its reason',
   liveness: 'when the faults stop, everything becomes as declared',

@@ -63,7 +63,7 @@ const extended = (wait: HookWait | undefined, answer: HookAnswer | undefined): P
   answer?.result === 'more' && isWaiting(wait) ? { Until: iso(hookEnd(wait, answer)) } : {};
 
 /** The same for whatever does not exist: who has a token of one instance learns nothing of others. */
-const NOBODY_WAITS = 'nobody waits for this token: its time is over, or the instance has ended';
+const NOBODY_WAITS = 'nobody waits for this token: its hook has timed out, or the instance has ended';
 
 interface Known {
   readonly group: GroupRecord;

@@ -123,7 +123,7 @@ export const recover = async (
   params: Params<'Flavor.Recover'>,
 ): Promise<Result<'Flavor.Recover'>> => {
   const { ID, Instance } = params;
-  requireConfirmed(params, 'its cluster is made anew');
+  requireConfirmed(params, 'its cluster is recreated');
   const cluster = await clusterOf(runtime, ID);
   // Of a cluster of which nobody is left a new one can be founded, whatever its software.
   if (foundingPath(runtime, cluster.revision) === undefined) ability(cluster, 'recover');

@@ -17,7 +17,7 @@ export const restore = async (
   params: Params<'Flavor.Restore'>,
 ): Promise<Result<'Flavor.Restore'>> => {
   const { ID, From } = params;
-  requireConfirmed(params, 'its cluster is made anew');
+  requireConfirmed(params, 'its cluster is recreated');
   const cluster = await clusterOf(runtime, ID);
   taskOf(cluster, From);
   await memberFor(cluster);

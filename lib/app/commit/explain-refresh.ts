@@ -5,7 +5,7 @@ import { refreshState } from '../../core/plan/refresh.js';
 import { resolvedOf } from '../../core/resolved.js';
 import { spanText } from './look-up-names.js';
 
-/** When images are looked up anew, when `Refresh` is new or changed; and whether there is anything to look up. */
+/** When images are looked up again, when `Refresh` is new or changed; and whether there is anything to look up. */
 export const explainRefresh = (
   record: GroupRecord | undefined,
   before: Revision | undefined,
@@ -26,7 +26,7 @@ export const explainRefresh = (
       : Math.max(now, refreshState(record, refreshSeconds, undefined, now).due);
   const first = due === now ? 'at once' : `on ${new Date(due).toISOString().slice(0, 10)}`;
   return {
-    says: [`Looks up its images anew ${first}, and then each ${spanText(refreshSeconds)}`],
+    says: [`Looks up its images again ${first}, and then each ${spanText(refreshSeconds)}`],
     warnings: [],
   };
 };

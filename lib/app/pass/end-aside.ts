@@ -21,16 +21,10 @@ export const endAside = async (state: PassState): Promise<void> => {
   await tell(
     state.runtime,
     ended.map(({ instance, as, until, reason }) =>
-      groupEvent(
-        until,
-        'instance.taken-back',
-        id,
-        `no longer ${asideWord(as)}: its time is over (${reason})`,
-        {
-          instance,
-          what: `${as}-${instance}`,
-        },
-      ),
+      groupEvent(until, 'instance.taken-back', id, `no longer ${asideWord(as)}: expired (${reason})`, {
+        instance,
+        what: `${as}-${instance}`,
+      }),
     ),
   );
   await saveGroup(state, { aside: kept.length === 0 ? undefined : kept }, true);

@@ -134,7 +134,7 @@ const needsProbe = (state: PassState, wake: Wake): boolean => {
   const known = (group.status.targetGroups ?? []).join();
   // What its members form together is known by nothing else.
   if (group.watch === 'watched' && revision.quorum !== undefined) return true;
-  // Who has ended may still be listed, and only the list shows it.
+  // A terminated member may still be listed, and only the list shows it.
   const tidies = state.runtime.flavors.find(revision.spec.flavor.plugin)?.tidy !== undefined;
   if (group.watch === 'watched' && tidies && !state.records.every(isPresent)) return true;
   if (group.watch === 'watched' && known !== (revision.targetGroups ?? []).join()) return true;

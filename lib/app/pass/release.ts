@@ -111,7 +111,7 @@ const FIRST_WAIT_MS = 5_000;
 const LONGEST_WAIT_MS = 60_000;
 
 /**
- * Twice as long each time, since the account's limit is shared by all groups; and up to as long again by luck, so that
+ * Twice as long each time, since the account's limit is shared by all groups; and up to as long again at random, so that
  * groups that were throttled together do not come back together.
  */
 const waitAfterThrottle = ({ random }: Pick<Runtime, 'random'>, before: number): number =>

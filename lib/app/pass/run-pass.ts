@@ -36,7 +36,7 @@ export interface Pass {
   readonly group?: GroupRecord;
   /** What the machine of the group's rollout does next. */
   readonly pace?: Pace;
-  /** Names of images are to be looked up anew, which can lead to a commit. */
+  /** Names of images are to be looked up again, which can lead to a commit. */
   readonly refreshes?: true;
 }
 

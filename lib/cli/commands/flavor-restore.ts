@@ -8,7 +8,7 @@ import { hanging } from '../render/wrap.js';
 
 export const restore: Command = {
   name: 'restore',
-  summary: 'make the cluster of a group anew from a backup, where it holds nothing',
+  summary: 'restore a backup into the empty cluster of a group',
   words: [{ name: 'GROUP', help: 'the group whose members are to form the cluster' }],
   flags: [
     { flags: '--from <url>', help: 'the backup (default: the newest good one of this group)' },

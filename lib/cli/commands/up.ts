@@ -26,7 +26,7 @@ export const up: Command = {
     },
     {
       flags: '--plugin <name=file>',
-      help: 'a flavor of your own; it is loaded anew when its file is saved',
+      help: 'a flavor of your own; it is loaded again when its file is saved',
       several: true,
     },
     {

@@ -108,8 +108,8 @@ const refreshLines = ({ Refresh }: GroupView): readonly string[] => {
   const { Due, WaitsFor } = Refresh;
   return [
     WaitsFor === undefined
-      ? `  looks up its images anew at ${timeText(Due)}`
-      : `  was to look up its images anew at ${timeText(Due)}, and waits: ${WaitsFor}`,
+      ? `  looks up its images again at ${timeText(Due)}`
+      : `  was to look up its images again at ${timeText(Due)}, and waits: ${WaitsFor}`,
   ];
 };
 

@@ -11,7 +11,7 @@ const AGAIN_MS = 3_600_000;
 const BEGUN_MS = 60_000;
 
 export interface RefreshState {
-  /** When names are looked up anew. */
+  /** When names are looked up again. */
   readonly due: Instant;
   /** Why they were not although it is time. */
   readonly waitsFor?: string;
@@ -22,7 +22,7 @@ type Refreshed = Pick<
   'lookedUp' | 'history' | 'rollout' | 'breaker' | 'freeze' | 'fleetFreeze' | 'status'
 >;
 
-/** When a group's images are looked up anew, and what keeps it from that: it can lead to a rollout, and waits like one. */
+/** When a group's images are looked up again, and what keeps it from that: it can lead to a rollout, and waits like one. */
 export const refreshState = (
   group: Refreshed,
   refreshSeconds: number,

@@ -30,12 +30,12 @@ export const becomes = (world: World, id: string, revision: number, seconds = 18
   world.until(`revision ${revision}`, async () => (await world.record(id)).revision === revision, seconds);
 
 export const refreshing = () =>
-  describe('images that are looked up anew', () => {
+  describe('images that are looked up again', () => {
     scenario('it rolls when one has moved, waits for a thaw, and takes none that was left', async (world) => {
       const { Plan } = await world.commit(
         spreadCattle('web', 2, { run: { ImageId: ALIAS }, properties: { Refresh: '30d' } }),
       );
-      expect(Plan).toMatch(/Looks up its images anew on 2026-01-31, and then each 30 days/);
+      expect(Plan).toMatch(/Looks up its images again on 2026-01-31, and then each 30 days/);
       await world.settle('web');
       expect(await world.view('web')).toMatchObject({
         Refresh: { Due: expect.stringContaining('2026-01-31') },

@@ -45,7 +45,7 @@ export const setAside = () =>
       expect(await told(world, 'instance.taken-back')).toEqual([
         expect.objectContaining({
           instance: first,
-          reason: 'no longer protected: its time is over (a long job)',
+          reason: 'no longer protected: expired (a long job)',
         }),
       ]);
       expect((await world.record(ID)).aside).toBeUndefined();
