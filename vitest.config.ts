@@ -2,25 +2,29 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { KIT } from './test/support/kit.js';
 import { SETUP_FILES, TEST_ENVIRONMENT } from './test/support/offline.js';
+import { atLength, thoroughly } from './test/support/thorough.js';
 
-/**
- * What starts many processes, runs in real time, or dies at each of its calls: in CI, or where one asks:
- * `HOLDFAST_THOROUGH=1 npx vitest run test/docs`.
- */
-const SLOW = process.env.HOLDFAST_THOROUGH
-  ? []
-  : [
-      'test/cli/checkout.test.ts',
-      'test/cli/pipelines.test.ts',
-      'test/contract/dynamo-group-store.test.ts',
-      'test/core/rollout/rollout-time.test.ts',
-      'test/docs/readme-tour.test.ts',
-      'test/flavors/shellcheck.test.ts',
-      'test/kill/**',
-      'test/package/package.test.ts',
-      'test/scenario/crashes.test.ts',
-      'test/scenario/interleavings*.test.ts',
-    ];
+/** What starts many processes, reads huge documents, or runs in real time: in CI, or by `HOLDFAST_THOROUGH=1 npx vitest run test/docs`. */
+const SLOW = [
+  'test/cli/checkout.test.ts',
+  'test/cli/pipelines.test.ts',
+  'test/cli/pipes.test.ts',
+  'test/config/any-document.test.ts',
+  'test/contract/dynamo-group-store.test.ts',
+  'test/core/rollout/rollout-time.test.ts',
+  'test/docs/readme-tour.test.ts',
+  'test/flavors/shellcheck.test.ts',
+  'test/kill/**',
+  'test/local/persist.test.ts',
+  'test/package/package.test.ts',
+];
+
+/** The same for what plays many stories, or one at each of its calls. */
+const LONG = [
+  'test/scenario/crashes.test.ts',
+  'test/scenario/interleavings*.test.ts',
+  'test/simulation/regressions.test.ts',
+];
 
 export default defineConfig({
   resolve: { alias: KIT },
@@ -32,7 +36,8 @@ export default defineConfig({
       'test/moto/**',
       'test/console/page/browser/**',
       'test/package/install/**',
-      ...SLOW,
+      ...thoroughly([], SLOW),
+      ...atLength([], LONG),
     ],
     environment: 'node',
     globalSetup: ['test/support/policy-coverage.ts', 'test/support/test-folder.ts'],

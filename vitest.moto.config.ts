@@ -9,6 +9,6 @@ export default defineConfig({
     testTimeout: 1_200_000,
     hookTimeout: 300_000,
     // Stories mostly wait; each has a server of its own.
-    maxWorkers: 2,
+    maxWorkers: 3,
   },
 });

@@ -6,7 +6,6 @@ import { parseGroup } from '../../lib/config/parse-group.js';
 import { issueText } from '../../lib/core/issue.js';
 import type { Json } from '../../lib/core/json.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
-import { thoroughly } from '../support/thorough.js';
 import { goodProperties, parse } from './group-text.js';
 
 const flavors = flavorRegistry();
@@ -112,7 +111,7 @@ describe('parseGroup', () => {
         expect(parsed.issues.length).toBeGreaterThan(0);
         for (const issue of parsed.issues) expect(issueText(issue).length).toBeLessThanOrEqual(LONGEST);
       }),
-      { numRuns: thoroughly(3_000, 250) },
+      { numRuns: 3_000 },
     );
   });
 });
@@ -121,11 +120,11 @@ describe('parseDocument', () => {
   it('never throws and never answers at length, whatever the text', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => void expectBounded(text)),
-      { numRuns: thoroughly(1_000, 100) },
+      { numRuns: 1_000 },
     );
     fc.assert(
       fc.property(mutated, (text) => void expectBounded(text)),
-      { numRuns: thoroughly(3_000, 250) },
+      { numRuns: 3_000 },
     );
   });
 
@@ -145,7 +144,7 @@ describe('parseDocument', () => {
           said(JSON.stringify(document)),
         );
       }),
-      { numRuns: thoroughly(1_000, 100) },
+      { numRuns: 1_000 },
     );
   });
 

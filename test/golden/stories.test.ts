@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { plannerWorld } from '../support/planner-world.js';
-import { thoroughly } from '../support/thorough.js';
+import { atLength } from '../support/thorough.js';
 import { ASIDE_STORIES } from './aside-stories.js';
 import { EVACUATION_STORIES } from './evacuation-stories.js';
 import { INTERFACE_STORIES } from './interface-stories.js';
@@ -15,7 +15,7 @@ import { VOLUME_STORIES } from './volume-stories.js';
 import { WARM_STORIES } from './warm-stories.js';
 
 /** A hundred in CI; each story is some thousand plans. */
-const ORDERS = thoroughly(100, 10);
+const ORDERS = atLength(100, 2);
 
 const told = (story: Story, seed: number): string => {
   const world = plannerWorld(seededShuffle(seed));

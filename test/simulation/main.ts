@@ -1,7 +1,11 @@
-/** `npm run simulate -- --seeds N [--from S]`, or one story again: `--seed S [--steps 0,3,7] [--trace]`. */
+/** `npm run simulate -- --seeds N [--from S]`, or one story again: `--seed S [--steps 0,3,7] [--trace] [--mutant NAME]`. */
+
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { withBundled } from './bundled.js';
 import { playAll, type Report } from './crew.js';
 import { storyOf } from './generate.js';
+import { MUTANTS } from './mutants.js';
 import { runStory } from './run-story.js';
 import { onlySteps, shrink } from './shrink.js';
 import type { Story } from './story.js';
@@ -15,6 +19,7 @@ const { values } = parseArgs({
     from: { type: 'string', default: '1' },
     seed: { type: 'string' },
     steps: { type: 'string' },
+    mutant: { type: 'string' },
     trace: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
@@ -69,6 +74,14 @@ const explain = async ({ seed, violations: [first] }: Report): Promise<void> => 
   say(`again: npm run simulate -- --seed ${seed} --steps ${kept.join(',')} --trace`);
 };
 
+const runBroken = (story: Story, name: string): ReturnType<typeof runStory> => {
+  const mutant = MUTANTS.find((it) => it.name === name);
+  if (mutant === undefined) throw new Error(`no mutant "${name}": give its whole name`);
+  return withBundled('./run-story.ts', mutant, async (file) =>
+    (await import(pathToFileURL(file).href)).runStory(story),
+  );
+};
+
 const playOne = async (seed: number): Promise<number> => {
   const whole = storyOf(seed);
   const story = values.steps === undefined ? whole : onlySteps(whole, values.steps.split(',').map(Number));
@@ -76,7 +89,9 @@ const playOne = async (seed: number): Promise<number> => {
     say(JSON.stringify(story, undefined, 2));
     return 0;
   }
-  const { lines, violations, digest } = await runStory(story);
+  const { lines, violations, digest } = await (values.mutant === undefined
+    ? runStory(story)
+    : runBroken(story, values.mutant));
   if (values.trace) for (const line of lines) say(line);
   tell(story);
   for (const violation of violations) say(told(violation));

@@ -1,2 +1,11 @@
-/** `all` when `HOLDFAST_THOROUGH` is set, as in CI; else `few`, so that the whole suite stays short on a laptop. */
-export const thoroughly = <T>(all: T, few: T): T => (process.env.HOLDFAST_THOROUGH ? all : few);
+/**
+ * `HOLDFAST_THOROUGH=1` asks for all that is too slow for `npm test`. CI asks for it in two halves: `stories`, on the Node of
+ * Lambda, and the `rest`, on the oldest Node that is supported.
+ */
+const { HOLDFAST_THOROUGH: asked = '' } = process.env;
+
+/** For scenarios and stories, on virtual time. */
+export const atLength = <T>(all: T, few: T): T => (asked === '' || asked === 'rest' ? few : all);
+
+/** For everything else. */
+export const thoroughly = <T>(all: T, few: T): T => (asked === '' || asked === 'stories' ? few : all);

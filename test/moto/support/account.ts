@@ -35,7 +35,8 @@ interface Described {
 
 /** moto's own. */
 const ACCOUNT = '123456789012';
-const AGAIN_MS = 500;
+/** Each look starts a CLI, which takes half a second of the processor from what is waited for. */
+const AGAIN_MS = 3_000;
 
 /** Asks until it holds; @throws what the last try threw. */
 export async function eventually<T>(seconds: number, look: () => Promise<T>): Promise<T> {

@@ -1,11 +1,11 @@
 import { describe, expect } from 'vitest';
 import { scenario } from '../../support/scenario.js';
 import { cattle } from '../../support/scenario-specs.js';
-import { thoroughly } from '../../support/thorough.js';
+import { atLength } from '../../support/thorough.js';
 
 export const converging = () =>
   describe('a committed group', () => {
-    for (const size of thoroughly([3, 10, 100], [3, 10])) {
+    for (const size of atLength([3, 10, 100], [3, 10])) {
       scenario(
         `it takes 3 EC2 calls from the commit until ${size} launches are accepted`,
         async (world) => {

@@ -3,7 +3,7 @@ import type { SpecDocument } from '../../../lib/app/api-types.js';
 import { LIMIT_MS } from '../../support/scenario.js';
 import { checkInvariants } from '../../support/scenario-invariants.js';
 import { cattle, pets } from '../../support/scenario-specs.js';
-import { thoroughly } from '../../support/thorough.js';
+import { atLength } from '../../support/thorough.js';
 import { startWorld, type World } from '../../support/world.js';
 import { ALIAS, age, becomes, publish } from './refresh.js';
 
@@ -72,7 +72,7 @@ const STORIES: readonly Story[] = [
 ];
 
 /** Every call is a place to die at when `HOLDFAST_THOROUGH` is set, as in CI; else every twelfth, another one by each story. */
-const STRIDE = thoroughly(1, 12);
+const STRIDE = atLength(1, 12);
 
 const PLACES = STRIDE === 1 ? 'each SDK call' : `every ${STRIDE}th SDK call`;
 

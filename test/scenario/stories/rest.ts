@@ -1,12 +1,12 @@
 import { describe, expect } from 'vitest';
 import { scenario } from '../../support/scenario.js';
 import { cattle } from '../../support/scenario-specs.js';
-import { thoroughly } from '../../support/thorough.js';
+import { atLength } from '../../support/thorough.js';
 import type { World } from '../../support/world.js';
 
 const WRITES = ['PutItem', 'UpdateItem', 'DeleteItem', 'BatchWriteItem'];
 
-const MANY = thoroughly(100, 8);
+const MANY = atLength(100, 8);
 
 /** EC2 calls of ten minutes at rest, by operation; asserts that nothing of a group was written, and nothing logged. */
 const tenMinutesAtRest = async (world: World): Promise<Readonly<Record<string, number>>> => {
