@@ -21,6 +21,10 @@ export const failedAgain = (
   return { failures, notBefore: now + delay, lastAt: now, reason, configHash, ...refused };
 };
 
+/** A time that a quicker clock has written is not, until it has come: it would undo each failure at once, and launches would never wait. */
+export const isSinceFailure = ({ lastAt }: Backoff, at: Instant, now: Instant): boolean =>
+  lastAt < at && at <= now;
+
 /**
  * Counts each instance that ended or was given up before it was ever healthy, once; all found together are one
  * failure of the group, and what EC2 takes back is none. Those of another config are told of and not held against this one, unless it is the steady one
@@ -41,7 +45,7 @@ export const backoffAfter = (
       before.failures > 0 &&
       entry.bucket === 'healthy' &&
       isLaunched(entry) &&
-      entry.member.healthSince > before.lastAt,
+      isSinceFailure(before, entry.member.healthSince, now),
   );
   const isOther = before.configHash !== configHash && before.configHash !== (steadyHash ?? configHash);
   const start = recovered || isOther ? NO_BACKOFF : before;

@@ -8,7 +8,7 @@ import { endingInstances } from '../order.js';
 import type { Action, Plan, Undone } from '../plan.js';
 import { plural } from '../plural.js';
 import { drawWarm, isReady, isStale } from './draw-warm.js';
-import { failedAgain, NO_BACKOFF } from './launch-backoff.js';
+import { failedAgain, isSinceFailure, NO_BACKOFF } from './launch-backoff.js';
 import { isForWarm } from './part-warm.js';
 import { openPools, spread } from './placement.js';
 import { blocked, deferred } from './situation.js';
@@ -250,7 +250,9 @@ const failureOf = (member: InstanceRecord, { revision, now }: Pool): string | un
 /** Each failure counts once, and all found together are one; one that has become ready since resets the count. */
 const backoffNow = ({ group, warm, now }: Pool, failed: readonly InstanceRecord[]): Backoff => {
   const before = group.warmBackoff ?? NO_BACKOFF;
-  const recovered = warm.some((member) => member.warm === 'ready' && member.healthSince > before.lastAt);
+  const recovered = warm.some(
+    (member) => member.warm === 'ready' && isSinceFailure(before, member.healthSince, now),
+  );
   const start = recovered || before.configHash !== group.configHash ? NO_BACKOFF : before;
   const [first] = failed.filter((member) => !isStale(member, group)).sort((a, b) => (a.id < b.id ? -1 : 1));
   if (first === undefined) return start;

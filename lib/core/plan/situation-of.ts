@@ -1,12 +1,13 @@
 import { budgetOf } from '../amount.js';
 import type { GroupRecord } from '../group-record.js';
 import { declaredSize, type Revision } from '../group-spec.js';
+import type { Instant } from '../ids.js';
 import type { Advanced } from '../rollout/advance-rollout.js';
 import type { Moved } from '../rollout/move-rollout.js';
 import { effectiveAllocation, type RolloutFacts } from '../rollout/rollout-facts.js';
 import { isHeld, isRolling } from '../rollout.js';
 import { breakerState } from './breaker.js';
-import { backoffAfter, NO_BACKOFF } from './launch-backoff.js';
+import { backoffAfter, isSinceFailure, NO_BACKOFF } from './launch-backoff.js';
 import type { Roll, Situation } from './situation.js';
 import { type ZonesLeft, zonesLeft } from './zones-left.js';
 
@@ -22,7 +23,7 @@ export const situationOf = (
   // What fails in a zone that is evacuated has its cause there: it holds up nothing elsewhere.
   const elsewhere = members.filter(({ member }) => !zones.closed.has(member.zone ?? ''));
   const { backoff, counted } = backoffAfter(
-    isOverdue(group, zones) ? NO_BACKOFF : group.backoff,
+    isOverdue(group, zones, now) ? NO_BACKOFF : group.backoff,
     elsewhere,
     now,
     spec.configHash,
@@ -51,8 +52,8 @@ export const situationOf = (
 };
 
 /** The last launch failed before a zone was evacuated: those elsewhere begin afresh. */
-const isOverdue = ({ backoff }: GroupRecord, { closed }: ZonesLeft): boolean =>
-  [...closed.values()].some(({ at }) => at > backoff.lastAt);
+const isOverdue = ({ backoff }: GroupRecord, { closed }: ZonesLeft, now: Instant): boolean =>
+  [...closed.values()].some(({ at }) => isSinceFailure(backoff, at, now));
 
 /** A held rollout launches nothing more of what it leads to, unless there is nothing else or the group has converged under it. */
 const rollOf = (
