@@ -13,7 +13,7 @@ import { preparedNow } from '../plugin-pins.js';
 import type { Runtime } from '../runtime.js';
 import { overrideBreaker } from './lifecycle.js';
 import { ability, clusterOf, survivorOf } from './recover.js';
-import { knownGroup, requireConfirmed } from './require-group.js';
+import { knownGroup, requireIdRepeated } from './require-group.js';
 
 const flavorNamed = (runtime: Runtime, name: string): Flavor => {
   const flavor = runtime.flavors.find(name);
@@ -123,7 +123,7 @@ export const recover = async (
   params: Params<'Flavor.Recover'>,
 ): Promise<Result<'Flavor.Recover'>> => {
   const { ID, Instance } = params;
-  requireConfirmed(params, 'its cluster is recreated');
+  requireIdRepeated(params, 'its cluster is recreated');
   const cluster = await clusterOf(runtime, ID);
   // Of a cluster of which nobody is left a new one can be founded, whatever its software.
   if (foundingPath(runtime, cluster.revision) === undefined) ability(cluster, 'recover');

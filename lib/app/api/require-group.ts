@@ -23,7 +23,7 @@ const notWatched = (id: GroupId | string): NotFoundError =>
   new NotFoundError(`Group '${id}' is not being watched`);
 
 /** @param that what the user confirms by typing the group's id again. */
-export const requireConfirmed = (
+export const requireIdRepeated = (
   { ID, Confirm }: { readonly ID: string; readonly Confirm: string },
   that: string,
 ): void => {

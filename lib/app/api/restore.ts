@@ -6,7 +6,7 @@ import { flavorContext } from '../health/ask-flavor.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { overrideBreaker } from './lifecycle.js';
 import { type Cluster, clusterOf, run, toldAndWoken } from './recover.js';
-import { requireConfirmed } from './require-group.js';
+import { requireIdRepeated } from './require-group.js';
 
 /** The others are no members of the new cluster, and are replaced. */
 const REPAIR_AFTERWARDS = '1h';
@@ -17,7 +17,7 @@ export const restore = async (
   params: Params<'Flavor.Restore'>,
 ): Promise<Result<'Flavor.Restore'>> => {
   const { ID, From } = params;
-  requireConfirmed(params, 'its cluster is recreated');
+  requireIdRepeated(params, 'its cluster is recreated');
   const cluster = await clusterOf(runtime, ID);
   taskOf(cluster, From);
   await memberFor(cluster);

@@ -7,7 +7,7 @@ import { flavorContext } from '../health/ask-flavor.js';
 import { oldMembers } from '../health/ended-cluster.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { type Cluster, clusterOf, run, toldAndWoken } from './recover.js';
-import { requireConfirmed } from './require-group.js';
+import { requireIdRepeated } from './require-group.js';
 
 /** Checked here, so that a mistake costs nothing; the quorum is for the members to check, right before. */
 export const retire = async (
@@ -15,7 +15,7 @@ export const retire = async (
   params: Params<'Flavor.Retire'>,
 ): Promise<Result<'Flavor.Retire'>> => {
   const { ID, Address } = params;
-  requireConfirmed(params, 'a member leaves its cluster');
+  requireIdRepeated(params, 'a member leaves its cluster');
   taskOf(await clusterOf(runtime, ID), Address);
   return (await runtime.functions.call('reconcile', { retire: params })) as Result<'Flavor.Retire'>;
 };
