@@ -49,17 +49,19 @@ describeOnNodes('the backups of a Galera cluster', () => {
     );
   });
 
-  it('bring back everything on all members, and replace none', async () => {
+  it('bring back everything on all members, also a second time, and replace none', async () => {
     const From = (await newest())?.URL ?? '';
     const before = world.members('db').map(({ id }) => id);
-    await sql('10.0.1.33', "drop database t; drop user if exists app@'%'");
-    await world.insist('Flavor.Restore', { ID: 'db', From, Confirm: 'db' }, 200);
-    for (const address of ADDRESSES)
-      await world.until(
-        `the data at ${address}`,
-        async () => (await sql(address, 'select word from t.words')) === 'last',
-        60,
-      );
+    for (const time of [1, 2]) {
+      await sql('10.0.1.33', "drop database t; drop user if exists app@'%'");
+      await world.insist('Flavor.Restore', { ID: 'db', From, Confirm: 'db' }, 200);
+      for (const address of ADDRESSES)
+        await world.until(
+          `the data of restore ${time} at ${address}`,
+          async () => (await sql(address, 'select word from t.words')) === 'last',
+          60,
+        );
+    }
     await world.settle('db', 60);
     expect(world.members('db').map(({ id }) => id)).toEqual(before);
     expect([world.problems, world.denials]).toEqual([[], []]);

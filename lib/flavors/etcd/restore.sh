@@ -16,7 +16,7 @@ Instance='' Address='' DataDir='' Members='' Encryption='' Owner='' Join=''
 . "$Settings"
 one_at_a_time
 cluster=$(lookup "$Path/cluster") || refuse 'waits for its cluster to be founded: ask again in a minute'
-! is_restored "$DataDir/restored" "$From $cluster" || exit 0
+! is_restored "$DataDir/restored" "$From $cluster" || [ "$(keys 127.0.0.1)" = 0 ] || exit 0
 if speaks 127.0.0.1 "$cluster"; then
   count=$(keys 127.0.0.1)
   [ "$count" = 0 ] || refuse "the cluster holds ${count:-an unknown number of} keys: a backup goes into an empty one only"

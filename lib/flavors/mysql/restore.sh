@@ -19,7 +19,7 @@ dump() {
 
 is_synced || refuse 'is not in sync with its cluster'
 one_at_a_time
-! is_restored /run/holdfast-restored "$From" || exit 0
+! is_restored /run/holdfast-restored "$From" || [ "$(tables)" = 0 ] || exit 0
 [ "$(tables)" = 0 ] || refuse "the cluster holds $(tables) tables: a backup goes into an empty one only"
 use_folder "${beside%/*}"
 trap end_beside EXIT

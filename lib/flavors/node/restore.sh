@@ -8,7 +8,8 @@ one_at_a_time() {
   flock 8
 }
 
-# is_restored FILE WORDS: FILE has these, and is no older than an hour. A command may come twice.
+# is_restored FILE WORDS: FILE has these, and is no older than an hour. A command may come twice; but a cluster that was
+# emptied since needs the backup again.
 is_restored() { [ -n "$(find "$1" -mmin -60 2>/dev/null)" ] && [ "$(cat "$1")" = "$2" ]; }
 
 # use_folder FOLDER: an empty one, which goes when the script ends. Only root reads what is in a backup.
