@@ -36,7 +36,8 @@ export const scaledNow = (
   const { scaling } = spec;
   const { limits, totals, ruleAlarms } = observed;
   if (scaling === undefined || !followsLoad(scaling) || group.watch !== 'watched') return undefined;
-  if (limits === undefined || totals === undefined || isAtRest(group, now)) return group.scaled;
+  if (isAtRest(group, now)) return group.scaled && withoutSaving(group.scaled);
+  if (limits === undefined || totals === undefined) return group.scaled;
   const byUser = holdInForce(group, now);
   if (byUser !== undefined)
     return heldAt(byUser, group.scaled, { limits, unheld: unheldSize(group, spec), now });
@@ -58,6 +59,10 @@ export const scaledNow = (
 /** Frozen: after the thaw the load of that moment counts. What only observes tells what it would do, so it goes on. */
 export const isAtRest = (group: GroupRecord, now: Instant): boolean =>
   freezeInForce(group, now) !== undefined && !isObserved(group);
+
+/** Nobody follows the load during a freeze, so that time does not count as one in which fewer were enough. */
+const withoutSaving = ({ below: _, less: __, lifted, ...scaled }: Scaled): Scaled =>
+  lifted === undefined ? scaled : { ...scaled, lifted: { ...lifted, load: withoutSaving(lifted.load) } };
 
 export const holdInForce = ({ held }: Pick<GroupRecord, 'held'>, now: Instant): GroupRecord['held'] =>
   held !== undefined && now < held.until ? held : undefined;
