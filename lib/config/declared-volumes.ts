@@ -1,5 +1,6 @@
 import { isJsonObject, type Json } from '../core/json.js';
 import type { DeclaredVolume } from '../core/volume.js';
+import { DEFAULTS } from './default-values.js';
 import { volumesSchema } from './volumes-schema.js';
 
 /** The volumes that valid properties declare; the outer folder is mounted first. */
@@ -8,7 +9,15 @@ export const declaredVolumes = (properties: Json): readonly DeclaredVolume[] => 
   if (declared === undefined || declared === null) return [];
   return Object.entries(volumesSchema.parse(declared))
     .map(([name, { Mount, Ebs }]): DeclaredVolume => {
-      const { VolumeSize, VolumeType = 'gp3', Iops, Throughput, Encrypted, KmsKeyId, SnapshotId } = Ebs;
+      const {
+        VolumeSize,
+        VolumeType = DEFAULTS.Ebs.VolumeType,
+        Iops,
+        Throughput,
+        Encrypted,
+        KmsKeyId,
+        SnapshotId,
+      } = Ebs;
       // Said, so that a change back to nothing is a change: ModifyVolume keeps what it is not told.
       const fast = VolumeType === 'gp3' ? { iops: Iops ?? 3_000, throughput: Throughput ?? 125 } : {};
       return {

@@ -12,6 +12,7 @@ import type {
 import { groupId, logicalId } from '../core/ids.js';
 import { NO_SAMPLE } from '../core/scaling/cpu-load.js';
 import type { TrackedLoad } from '../core/scaling/load-source.js';
+import { DEFAULTS } from './default-values.js';
 import type {
   AllocationProperties,
   HooksProperties,
@@ -29,13 +30,13 @@ import { durationSeconds, lifetimeSeconds, parseAmount } from './values.js';
 export const toAllocation = ({ Size, LogicalIDs }: AllocationProperties): Allocation =>
   LogicalIDs && LogicalIDs.length > 0
     ? { kind: 'logicalIds', logicalIds: LogicalIDs.map(logicalId) }
-    : { kind: 'size', size: Size ?? 0 };
+    : { kind: 'size', size: Size ?? DEFAULTS.Allocation.Size };
 
 export const toRepair = (repair: RepairProperties): Repair => ({
-  enabled: repair.Enabled ?? true,
-  graceSeconds: durationSeconds(repair.Grace ?? '10m'),
-  maxUnhealthy: parseAmount(repair.MaxUnhealthy ?? '20%'),
-  launchFirst: repair.LaunchFirst ?? false,
+  enabled: repair.Enabled ?? DEFAULTS.Repair.Enabled,
+  graceSeconds: durationSeconds(repair.Grace ?? DEFAULTS.Repair.Grace),
+  maxUnhealthy: parseAmount(repair.MaxUnhealthy ?? DEFAULTS.Repair.MaxUnhealthy),
+  launchFirst: repair.LaunchFirst ?? DEFAULTS.Repair.LaunchFirst,
 });
 
 type Window = NonNullable<UpdatingProperties['MaintenanceWindows']>[number];
@@ -43,7 +44,7 @@ type Window = NonNullable<UpdatingProperties['MaintenanceWindows']>[number];
 const toWindow = ({ Cron, Duration, TimeZone }: Window): MaintenanceWindow => ({
   cron: Cron,
   durationSeconds: durationSeconds(Duration),
-  timeZone: TimeZone ?? 'UTC',
+  timeZone: TimeZone ?? DEFAULTS.Window.TimeZone,
 });
 
 /** None for an item without a source, which is a mistake and told as one. */
@@ -59,7 +60,7 @@ const toTracked = ({
   if (TargetGroup !== undefined) return [{ targetGroup: TargetGroup, perInstance: RequestsPerMinute }];
   if (CPU !== undefined) return [{ cpu: NO_SAMPLE, perInstance: CPU }];
   if (Metric === undefined) return [];
-  const { Namespace, Name, Dimensions = {}, Stat, WhenMissing = 'unknown' } = Metric;
+  const { Namespace, Name, Dimensions = {}, Stat, WhenMissing = DEFAULTS.Metric.WhenMissing } = Metric;
   const metric = {
     namespace: Namespace,
     name: Name,
@@ -70,7 +71,7 @@ const toTracked = ({
   return [{ metric, perInstance: PerInstance }];
 };
 
-const toRule = ({ Alarm, Change, Cooldown = '5m' }: RuleProperties): ScalingRule => {
+const toRule = ({ Alarm, Change, Cooldown = DEFAULTS.Rules.Cooldown }: RuleProperties): ScalingRule => {
   const amount = Change.slice(1);
   return {
     alarm: Alarm,
@@ -95,12 +96,12 @@ export const toScaling = ({
   track: Track.flatMap(toTracked),
   ...(Rules === undefined ? {} : { rules: Rules.map(toRule) }),
   scaleIn: {
-    enabled: ScaleIn.Enabled ?? true,
-    afterSeconds: durationSeconds(ScaleIn.After ?? '15m'),
+    enabled: ScaleIn.Enabled ?? DEFAULTS.ScaleIn.Enabled,
+    afterSeconds: durationSeconds(ScaleIn.After ?? DEFAULTS.ScaleIn.After),
     ...(ScaleIn.Most === undefined ? {} : { most: parseAmount(ScaleIn.Most) }),
   },
   ...(Fallback === undefined ? {} : { fallback: Fallback }),
-  everySeconds: durationSeconds(Every ?? '1m'),
+  everySeconds: durationSeconds(Every ?? DEFAULTS.Scaling.Every),
   schedules: Schedules.map((schedule) => ({
     ...toWindow(schedule),
     ...(schedule.Min === undefined ? {} : { min: schedule.Min }),
@@ -114,10 +115,10 @@ export const toImagesFrom = ({ Group, Healthy }: ImagesFromProperties): GroupSpe
 });
 
 export const toSpot = ({
-  OnDemandBase = 0,
-  Share = '100%',
-  Fallback = true,
-  OnRebalance = 'ignore',
+  OnDemandBase = DEFAULTS.Spot.OnDemandBase,
+  Share = DEFAULTS.Spot.Share,
+  Fallback = DEFAULTS.Spot.Fallback,
+  OnRebalance = DEFAULTS.Spot.OnRebalance,
 }: SpotProperties): Spot => ({
   onDemandBase: OnDemandBase,
   sharePercent: Number(Share.slice(0, -1)),
@@ -133,19 +134,25 @@ export const toHooks = ({ BeforeService, BeforeEnd }: HooksProperties): NonNulla
     ? {}
     : {
         beforeService: {
-          timeoutSeconds: durationSeconds(BeforeService.Timeout ?? '10m'),
-          onTimeout: BeforeService.OnTimeout ?? 'fail',
+          timeoutSeconds: durationSeconds(BeforeService.Timeout ?? DEFAULTS.BeforeService.Timeout),
+          onTimeout: BeforeService.OnTimeout ?? DEFAULTS.BeforeService.OnTimeout,
           ...functionOf(BeforeService),
         },
       }),
   ...(BeforeEnd === undefined
     ? {}
     : {
-        beforeEnd: { timeoutSeconds: durationSeconds(BeforeEnd.Timeout ?? '5m'), ...functionOf(BeforeEnd) },
+        beforeEnd: {
+          timeoutSeconds: durationSeconds(BeforeEnd.Timeout ?? DEFAULTS.BeforeEnd.Timeout),
+          ...functionOf(BeforeEnd),
+        },
       }),
 });
 
-export const toWarm = ({ Size = 1, Ready = 'stopped' }: WarmProperties): WarmPool => ({
+export const toWarm = ({
+  Size = DEFAULTS.Warm.Size,
+  Ready = DEFAULTS.Warm.Ready,
+}: WarmProperties): WarmPool => ({
   size: Size,
   ...(Ready === 'stopped' ? {} : { readyAfterSeconds: durationSeconds(Ready) }),
 });
@@ -155,32 +162,32 @@ export const toUpdating = (updating: UpdatingProperties): Updating => {
   const duration = durationSeconds(updating.Duration ?? '0s');
   const count = updating.Count ?? 0;
   return {
-    maxUnavailable: parseAmount(updating.MaxUnavailable ?? 1),
-    maxSurge: parseAmount(updating.MaxSurge ?? 0),
+    maxUnavailable: parseAmount(updating.MaxUnavailable ?? DEFAULTS.Updating.MaxUnavailable),
+    maxSurge: parseAmount(updating.MaxSurge ?? DEFAULTS.Updating.MaxSurge),
     ...(duration > 0 ? { durationSeconds: duration } : {}),
     ...(count > 0 ? { count } : {}),
     skipDrain: updating.SkipBeforeInstanceDestroy === 'drain',
-    drainTimeoutSeconds: durationSeconds(updating.DrainTimeout ?? '5m'),
-    healthTimeoutSeconds: durationSeconds(updating.HealthTimeout ?? '15m'),
+    drainTimeoutSeconds: durationSeconds(updating.DrainTimeout ?? DEFAULTS.Updating.DrainTimeout),
+    healthTimeoutSeconds: durationSeconds(updating.HealthTimeout ?? DEFAULTS.Updating.HealthTimeout),
     ...(updating.Canary === undefined
       ? {}
       : {
           canary: {
             size: parseAmount(updating.Canary.Size),
-            bakeSeconds: durationSeconds(updating.Canary.Bake ?? '0s'),
+            bakeSeconds: durationSeconds(updating.Canary.Bake ?? DEFAULTS.Canary.Bake),
           },
         }),
     checkpoints: (updating.Checkpoints ?? []).map(({ At, Wait }) => ({
       atPercent: Number(At.slice(0, -1)),
       wait: Wait === 'approval' ? { kind: 'approval' } : { kind: 'seconds', seconds: durationSeconds(Wait) },
     })),
-    bakeSeconds: durationSeconds(updating.Bake ?? '0s'),
-    maxFailures: updating.MaxFailures ?? 0,
-    onFailure: updating.OnFailure ?? 'pause',
+    bakeSeconds: durationSeconds(updating.Bake ?? DEFAULTS.Updating.Bake),
+    maxFailures: updating.MaxFailures ?? DEFAULTS.Updating.MaxFailures,
+    onFailure: updating.OnFailure ?? DEFAULTS.Updating.OnFailure,
     alarms: updating.Alarms ?? [],
     ...(updating.Deadline === undefined ? {} : { deadlineSeconds: durationSeconds(updating.Deadline) }),
     maintenanceWindows: (updating.MaintenanceWindows ?? []).map(toWindow),
-    allowQuorumLoss: updating.AllowQuorumLoss ?? false,
-    strategy: updating.Strategy ?? 'rolling',
+    allowQuorumLoss: updating.AllowQuorumLoss ?? DEFAULTS.Updating.AllowQuorumLoss,
+    strategy: updating.Strategy ?? DEFAULTS.Updating.Strategy,
   };
 };

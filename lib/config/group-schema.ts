@@ -2,32 +2,24 @@ import * as z from 'zod';
 import { ENCRYPTION_STEPS } from '../core/encryption.js';
 import { GROUP_ID_PATTERN } from '../core/ids.js';
 import { backupSchema } from './backup-schema.js';
+import { DEFAULTS } from './default-values.js';
 import { hooks } from './hooks-schema.js';
-import { MAX_SIZE, scaling, sizeSchema } from './scaling-schema.js';
+import { scaling, sizeSchema } from './scaling-schema.js';
 import { spot } from './spot-schema.js';
-import {
-  amountSchema,
-  durationSchema,
-  isZero,
-  lastingSchema,
-  lifetimeSchema,
-  parseAmount,
-  percentSchema,
-  spanSchema,
-} from './values.js';
+import { updating } from './updating-schema.js';
+import { amountSchema, durationSchema, lifetimeSchema, spanSchema } from './values.js';
 import { warm } from './warm-schema.js';
-import { windowFields } from './window-schema.js';
 
 /** More pets than this in one group are taken for a slip of the finger. */
 export const MAX_PETS = 1_000;
-/** Checkpoints, alarms and maintenance windows of a group, each. */
-export const MAX_LISTED = 20;
 
 /** What an EC2 tag value can hold and a person can read. */
 const LOGICAL_ID = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/;
 
 const allocation = z.strictObject({
-  Size: sizeSchema.meta({ description: 'How many instances: cattle', default: 0, examples: [3] }).optional(),
+  Size: sizeSchema
+    .meta({ description: 'How many instances: cattle', default: DEFAULTS.Allocation.Size, examples: [3] })
+    .optional(),
   LogicalIDs: z
     .array(
       z.string().regex(LOGICAL_ID, {
@@ -44,165 +36,13 @@ const allocation = z.strictObject({
     .optional(),
 });
 
-const maintenanceWindow = z.strictObject(windowFields);
-
-const canary = z.strictObject({
-  Size: amountSchema
-    .refine((size) => !isZero(parseAmount(size)), { error: 'must be at least 1' })
-    .meta({ description: 'How many instances go first; not 0', examples: [1] }),
-  Bake: durationSchema
-    .meta({
-      description: 'How long they are watched before the rest follows',
-      default: '0s',
-      examples: ['5m'],
-    })
-    .optional(),
-});
-
-const WAIT = 'must be a duration such as "10m", or "approval"';
-
-const checkpoint = z.strictObject({
-  At: percentSchema.meta({
-    description: 'The share of replaced instances at which to stop: "1%" to "100%", ascending',
-    examples: ['50%'],
-  }),
-  Wait: z.union([z.literal('approval'), durationSchema], { error: WAIT }).meta({
-    description: 'For how long, or "approval" for until `group resume`',
-    shape: 'duration or `approval`',
-    examples: ['10m', 'approval'],
-  }),
-});
-
-const updating = z.strictObject({
-  MaxUnavailable: amountSchema
-    .meta({
-      description:
-        'Healthy instances that voluntary disruption may take at once; a share rounds down, to at least 1 without surge',
-      default: 1,
-      examples: [1, '20%'],
-    })
-    .optional(),
-  MaxSurge: amountSchema
-    .meta({
-      description: 'Instances above the size during a roll; a share rounds up; 0 for pets',
-      default: 0,
-      examples: [2, '10%'],
-    })
-    .optional(),
-  Duration: durationSchema
-    .meta({
-      description: 'How long a new instance must be healthy; not together with Count',
-      absent: 'the first healthy check is enough',
-      examples: ['30s'],
-    })
-    .optional(),
-  Count: z
-    .int()
-    .min(0)
-    .max(1_000)
-    .meta({
-      description:
-        'For how many checks in a row, at least ten seconds apart, a new instance must be healthy; not together with Duration',
-      absent: 'the first healthy check is enough',
-      examples: [2],
-    })
-    .optional(),
-  SkipBeforeInstanceDestroy: z
-    .literal('drain')
-    .nullable()
-    .meta({ description: '"drain" skips draining in a roll', absent: 'none: instances are drained' })
-    .optional(),
-  DrainTimeout: lastingSchema
-    .meta({ description: 'Limit for one drain', default: '5m', examples: ['10m'] })
-    .optional(),
-  HealthTimeout: lastingSchema
-    .meta({
-      description: 'How long a new instance has to become healthy in a roll',
-      default: '15m',
-      examples: ['5m'],
-    })
-    .optional(),
-  Canary: canary
-    .meta({
-      description: 'Replace these first, watch them, then the rest',
-      absent: 'none: the first replacement goes alone',
-      examples: [{ Size: 1, Bake: '5m' }],
-    })
-    .optional(),
-  Checkpoints: z
-    .array(checkpoint)
-    .max(MAX_LISTED)
-    .meta({
-      description: 'Shares at which the rollout stops, ascending',
-      absent: 'none',
-      examples: [[{ At: '50%', Wait: 'approval' }]],
-    })
-    .optional(),
-  Bake: durationSchema
-    .meta({
-      description: 'How long to watch at the end, before the rollout counts as done',
-      default: '0s',
-      examples: ['10m'],
-    })
-    .optional(),
-  MaxFailures: z
-    .int()
-    .min(0)
-    .max(MAX_SIZE)
-    .meta({ description: 'New instances that may fail before OnFailure', default: 0, examples: [1] })
-    .optional(),
-  OnFailure: z
-    .enum(['pause', 'rollback', 'continue'])
-    .meta({
-      description: 'What happens when more than MaxFailures failed, or an alarm or the deadline says so',
-      default: 'pause',
-      examples: ['rollback'],
-    })
-    .optional(),
-  Alarms: z
-    .array(z.string().min(1).max(255))
-    .max(MAX_LISTED)
-    .meta({
-      description:
-        'CloudWatch alarms that fail the rollout while in ALARM; one that is missing, unreadable or without data makes it wait',
-      absent: 'none',
-      examples: [['web-errors']],
-    })
-    .optional(),
-  Deadline: lastingSchema
-    .meta({ description: 'Limit for the whole rollout', absent: 'none', examples: ['2h'] })
-    .optional(),
-  MaintenanceWindows: z
-    .array(maintenanceWindow)
-    .max(MAX_LISTED)
-    .meta({
-      description: 'When voluntary disruption is allowed',
-      absent: 'always',
-      examples: [[{ Cron: '0 2 * * SAT-SUN', Duration: '3h', TimeZone: 'Europe/Berlin' }]],
-    })
-    .optional(),
-  AllowQuorumLoss: z
-    .boolean()
-    .meta({ description: 'Lets a quorum of one or two roll', default: false })
-    .optional(),
-  Strategy: z
-    .enum(['rolling', 'opportunistic'])
-    .meta({
-      description:
-        'rolling: outdated instances are replaced at once. opportunistic: only when they are replaced for another reason',
-      default: 'rolling',
-      examples: ['opportunistic'],
-    })
-    .optional(),
-});
-
 const repair = z
   .strictObject({
     Enabled: z
       .boolean()
       .meta({
         description: 'Replace instances that turn unhealthy; one that vanished is replaced all the same',
-        default: true,
+        default: DEFAULTS.Repair.Enabled,
         examples: [false],
       })
       .optional(),
@@ -210,20 +50,23 @@ const repair = z
       .meta({
         description:
           'How long an instance may be unhealthy before it is replaced; also how long a new one has to become healthy',
-        default: '10m',
+        default: DEFAULTS.Repair.Grace,
         examples: ['5m'],
       })
       .optional(),
     MaxUnhealthy: amountSchema
       .meta({
         description: 'More failures than this at once, and more than one, trip the breaker',
-        default: '20%',
+        default: DEFAULTS.Repair.MaxUnhealthy,
         examples: ['30%'],
       })
       .optional(),
     LaunchFirst: z
       .boolean()
-      .meta({ description: 'Launch the replacement first (cattle only)', default: false })
+      .meta({
+        description: 'Launch the replacement first (cattle only)',
+        default: DEFAULTS.Repair.LaunchFirst,
+      })
       .optional(),
   })
   .meta({
@@ -271,7 +114,7 @@ export const groupFields = {
     .meta({
       description:
         'Instances end by themselves when their work is done, such as CI runners: one that shuts down after it was healthy is replaced and is no failure',
-      default: false,
+      default: DEFAULTS.Properties.Ephemeral,
     })
     .optional(),
   Lifetime: lifetimeSchema
@@ -314,10 +157,13 @@ export const groupFields = {
       examples: ['none'],
     })
     .optional(),
-  Protect: z.boolean().meta({ description: 'Refuses destroy and shrink', default: false }).optional(),
+  Protect: z
+    .boolean()
+    .meta({ description: 'Refuses destroy and shrink', default: DEFAULTS.Properties.Protect })
+    .optional(),
   Alarm: z
     .boolean()
-    .meta({ description: "Adds one CloudWatch alarm of the group's own", default: false })
+    .meta({ description: "Adds one CloudWatch alarm of the group's own", default: DEFAULTS.Properties.Alarm })
     .optional(),
   Allow: z
     .array(z.enum(['shrink']))

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { DEFAULTS } from './default-values.js';
 import { durationSeconds, lastingSchema } from './values.js';
 
 /** EC2 Auto Scaling's longest (API Reference, "PutLifecycleHook"). */
@@ -23,14 +24,18 @@ const functionSchema = z
 const beforeService = z.strictObject({
   Function: functionSchema.optional(),
   Timeout: timeoutSchema
-    .meta({ description: 'How long an answer is waited for', default: '10m', examples: ['5m'] })
+    .meta({
+      description: 'How long an answer is waited for',
+      default: DEFAULTS.BeforeService.Timeout,
+      examples: ['5m'],
+    })
     .optional(),
   OnTimeout: z
     .enum(['fail', 'continue'])
     .meta({
       description:
         'Without an answer: fail replaces the instance as one that never became healthy, continue lets it serve',
-      default: 'fail',
+      default: DEFAULTS.BeforeService.OnTimeout,
       examples: ['continue'],
     })
     .optional(),
@@ -41,7 +46,7 @@ const beforeEnd = z.strictObject({
   Timeout: timeoutSchema
     .meta({
       description: 'How long an answer is waited for; then the instance is terminated all the same',
-      default: '5m',
+      default: DEFAULTS.BeforeEnd.Timeout,
       examples: ['10m'],
     })
     .optional(),

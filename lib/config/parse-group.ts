@@ -9,6 +9,7 @@ import { type Mistake, quoted, schemaMistakes, valueAt, withoutConsequences } fr
 import type { Flavor, FlavorRegistry } from '../ports/flavor.js';
 import { backupMistakes, toBackup } from './backup-schema.js';
 import { jsonMistake } from './check-json.js';
+import { DEFAULTS } from './default-values.js';
 import {
   toAllocation,
   toHooks,
@@ -276,7 +277,7 @@ const specOf = (
     updating: toUpdating(fields.Updating ?? {}),
     repair: toRepair(fields.Repair ?? {}),
     ...(fields.Scaling === undefined ? {} : { scaling: toScaling(fields.Scaling) }),
-    ...(fields.Ephemeral ? { ephemeral: true } : {}),
+    ...((fields.Ephemeral ?? DEFAULTS.Properties.Ephemeral) ? { ephemeral: true } : {}),
     ...(fields.Lifetime === undefined ? {} : { lifetimeSeconds: lifetimeSeconds(fields.Lifetime) }),
     ...(fields.Refresh === undefined ? {} : { refreshSeconds: lifetimeSeconds(fields.Refresh) }),
     ...(fields.ImagesFrom === undefined ? {} : { imagesFrom: toImagesFrom(fields.ImagesFrom) }),
@@ -285,8 +286,8 @@ const specOf = (
     ...(fields.Backup === undefined ? {} : { backup: toBackup(fields.Backup) }),
     ...(fields.Warm === undefined ? {} : { warm: toWarm(fields.Warm) }),
     ...(fields.Encryption === undefined ? {} : { encryption: fields.Encryption }),
-    protect: fields.Protect ?? false,
-    alarm: fields.Alarm ?? false,
+    protect: fields.Protect ?? DEFAULTS.Properties.Protect,
+    alarm: fields.Alarm ?? DEFAULTS.Properties.Alarm,
     allow: fields.Allow ?? [],
   };
 };

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { DEFAULTS } from './default-values.js';
 import { targetGroupSchema } from './ec2-instance.js';
 import { amountSchema, lastingSchema } from './values.js';
 import { windowFields } from './window-schema.js';
@@ -51,7 +52,7 @@ const metric = z.strictObject({
     .meta({
       description:
         'zero: it is silent while there is no load. unknown: silence says nothing, and the group keeps its size',
-      default: 'unknown',
+      default: DEFAULTS.Metric.WhenMissing,
       examples: ['zero'],
     })
     .optional(),
@@ -118,12 +119,12 @@ export type RuleProperties = z.infer<typeof rule>;
 const scaleIn = z.strictObject({
   Enabled: z
     .boolean()
-    .meta({ description: 'Whether the group gets smaller by itself', default: true })
+    .meta({ description: 'Whether the group gets smaller by itself', default: DEFAULTS.ScaleIn.Enabled })
     .optional(),
   After: lastingSchema
     .meta({
       description: 'For how long fewer instances must have been enough',
-      default: '15m',
+      default: DEFAULTS.ScaleIn.After,
       examples: ['5m'],
     })
     .optional(),
@@ -170,7 +171,7 @@ const rule = z.strictObject({
   Cooldown: lastingSchema
     .meta({
       description: 'How long after a change the same alarm may change the size again',
-      default: '5m',
+      default: DEFAULTS.Rules.Cooldown,
       examples: ['10m'],
     })
     .optional(),
@@ -216,7 +217,7 @@ export const scaling = z
     Every: lastingSchema
       .meta({
         description: 'How often loads are read, in whole minutes; `5m` costs a fifth',
-        default: '1m',
+        default: DEFAULTS.Scaling.Every,
         examples: ['5m'],
       })
       .optional(),

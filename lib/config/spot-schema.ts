@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { DEFAULTS } from './default-values.js';
 import { sizeSchema } from './scaling-schema.js';
 import { amountForms, percentSchema } from './values.js';
 
@@ -7,12 +8,16 @@ const FALLBACK = 'must be true, false, a count such as 2 or a share such as "20%
 export const spot = z
   .strictObject({
     OnDemandBase: sizeSchema
-      .meta({ description: 'So many are on-demand before any is Spot', default: 0, examples: [2] })
+      .meta({
+        description: 'So many are on-demand before any is Spot',
+        default: DEFAULTS.Spot.OnDemandBase,
+        examples: [2],
+      })
       .optional(),
     Share: percentSchema
       .meta({
         description: "Spot's share of the rest; rounds down",
-        default: '100%',
+        default: DEFAULTS.Spot.Share,
         examples: ['70%'],
       })
       .optional(),
@@ -22,7 +27,7 @@ export const spot = z
         description:
           'Whether on-demand takes the place of Spot that has no room, or how many at most; a share rounds up',
         shape: 'true, false or amount',
-        default: true,
+        default: DEFAULTS.Spot.Fallback,
         examples: [true, 2],
       })
       .optional(),
@@ -31,7 +36,7 @@ export const spot = z
       .meta({
         description:
           'When EC2 advises to move an instance. ignore: it serves until EC2 announces to take it. replace: one at a time, each when another has taken over',
-        default: 'ignore',
+        default: DEFAULTS.Spot.OnRebalance,
         examples: ['replace'],
       })
       .optional(),

@@ -5,6 +5,7 @@ import { type Mistake, quoted } from '../core/schema-issues.js';
 import { ORDER_TAG, VOLUME_TAG } from '../core/tags.js';
 import type { Disk, Flavor, FlavorRegistry } from '../ports/flavor.js';
 import { declaredVolumes } from './declared-volumes.js';
+import { DEFAULTS } from './default-values.js';
 import { MAX_TAGS } from './ec2-instance.js';
 import { ownScript } from './own-script.js';
 import { scriptSizeIssue } from './script-size.js';
@@ -90,7 +91,15 @@ const shapeMistakes = (volumes: VolumesProperties): readonly Mistake[] => {
     else if (SYSTEM.test(Mount))
       wrong(`must be no folder of the system, not ${quoted(Mount)}; take one such as "/data"`, 'Mount');
     mounts.set(Mount, name);
-    const { VolumeSize, VolumeType = 'gp3', Iops, Throughput, Encrypted, KmsKeyId, SnapshotId } = Ebs;
+    const {
+      VolumeSize,
+      VolumeType = DEFAULTS.Ebs.VolumeType,
+      Iops,
+      Throughput,
+      Encrypted,
+      KmsKeyId,
+      SnapshotId,
+    } = Ebs;
     if (VolumeSize === undefined && SnapshotId === undefined)
       wrong('is missing; give GiB such as 100, or a SnapshotId', 'Ebs', 'VolumeSize');
     const [least, most] = SIZES[VolumeType] ?? [1, 65_536];

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { DEFAULTS } from './default-values.js';
 import { told } from './values.js';
 
 /** Volumes of one pet. */
@@ -23,7 +24,7 @@ const ebs = z
       .optional(),
     VolumeType: z
       .enum(['gp3', 'gp2', 'io1', 'io2', 'st1', 'sc1', 'standard'])
-      .meta({ ...told('EBS volume type', 'gp3'), default: 'gp3' })
+      .meta({ ...told('EBS volume type', 'gp3'), default: DEFAULTS.Ebs.VolumeType })
       .optional(),
     Iops: z
       .int()

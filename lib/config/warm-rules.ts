@@ -3,6 +3,7 @@ import { isJsonObject, type Json, type JsonObject } from '../core/json.js';
 import { type Mistake, quoted } from '../core/schema-issues.js';
 import { WARM_TAG } from '../core/tags.js';
 import type { Flavor, FlavorRegistry } from '../ports/flavor.js';
+import { DEFAULTS } from './default-values.js';
 import { MAX_TAGS } from './ec2-instance.js';
 import type { WarmProperties } from './group-schema.js';
 import { ownScript } from './own-script.js';
@@ -55,7 +56,7 @@ export const warmTagMistakes = ({ Instance, Flavor }: JsonObject): readonly Mist
 
 /** Rules between `Warm` and a flavor whose own properties are right: it must be able to wait, and its script to end with a halt. */
 export const warmFlavorMistakes = (
-  { Ready = 'stopped' }: WarmProperties,
+  { Ready = DEFAULTS.Warm.Ready }: WarmProperties,
   { Instance }: JsonObject,
   flavor: Flavor,
   properties: Json,

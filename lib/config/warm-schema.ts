@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { DEFAULTS } from './default-values.js';
 import { lastingSchema } from './values.js';
 
 /** More than this many warm ones are a group of their own. */
@@ -12,7 +13,11 @@ export const warm = z
       .int()
       .min(0)
       .max(MAX_WARM)
-      .meta({ description: 'How many wait, beside the size of the group', default: 1, examples: [2] })
+      .meta({
+        description: 'How many wait, beside the size of the group',
+        default: DEFAULTS.Warm.Size,
+        examples: [2],
+      })
       .optional(),
     Ready: z
       .union([z.literal('stopped'), lastingSchema], { error: READY })
@@ -20,7 +25,7 @@ export const warm = z
         description:
           'When one is ready. stopped: its boot script has come to its end without a failure, and the instance is turned off. A duration: it is stopped when it is so old',
         shape: 'duration or `stopped`',
-        default: 'stopped',
+        default: DEFAULTS.Warm.Ready,
         examples: ['stopped', '10m'],
       })
       .optional(),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { cronProblem } from './cron.js';
+import { DEFAULTS } from './default-values.js';
 import { isKnownZone, zoneRule } from './time-zone.js';
 import { lastingSchema } from './values.js';
 
@@ -26,7 +27,7 @@ export const windowFields = {
     .meta({
       description: 'The clock that the cron is read by',
       shape: 'IANA time zone',
-      default: 'UTC',
+      default: DEFAULTS.Window.TimeZone,
       examples: ['Europe/Berlin'],
     })
     .optional(),

@@ -1,0 +1,28 @@
+/** What a key is when a document leaves it out, under the key that holds it. The schema tells these values, and the parser uses them. */
+export const DEFAULTS = {
+  Allocation: { Size: 0 },
+  Canary: { Bake: '0s' },
+  Updating: {
+    MaxUnavailable: 1,
+    MaxSurge: 0,
+    DrainTimeout: '5m',
+    HealthTimeout: '15m',
+    Bake: '0s',
+    MaxFailures: 0,
+    OnFailure: 'pause',
+    AllowQuorumLoss: false,
+    Strategy: 'rolling',
+  },
+  Repair: { Enabled: true, Grace: '10m', MaxUnhealthy: '20%', LaunchFirst: false },
+  Properties: { Ephemeral: false, Protect: false, Alarm: false },
+  BeforeService: { Timeout: '10m', OnTimeout: 'fail' },
+  BeforeEnd: { Timeout: '5m' },
+  Metric: { WhenMissing: 'unknown' },
+  ScaleIn: { Enabled: true, After: '15m' },
+  Rules: { Cooldown: '5m' },
+  Scaling: { Every: '1m' },
+  Spot: { OnDemandBase: 0, Share: '100%', Fallback: true, OnRebalance: 'ignore' },
+  Warm: { Size: 1, Ready: 'stopped' },
+  Window: { TimeZone: 'UTC' },
+  Ebs: { VolumeType: 'gp3' },
+} as const;

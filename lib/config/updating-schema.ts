@@ -1,0 +1,164 @@
+import * as z from 'zod';
+import { DEFAULTS } from './default-values.js';
+import { MAX_SIZE } from './scaling-schema.js';
+import { amountSchema, durationSchema, isZero, lastingSchema, parseAmount, percentSchema } from './values.js';
+import { windowFields } from './window-schema.js';
+
+/** Checkpoints, alarms and maintenance windows of a group, each. */
+export const MAX_LISTED = 20;
+
+const maintenanceWindow = z.strictObject(windowFields);
+
+const canary = z.strictObject({
+  Size: amountSchema
+    .refine((size) => !isZero(parseAmount(size)), { error: 'must be at least 1' })
+    .meta({ description: 'How many instances go first; not 0', examples: [1] }),
+  Bake: durationSchema
+    .meta({
+      description: 'How long they are watched before the rest follows',
+      default: DEFAULTS.Canary.Bake,
+      examples: ['5m'],
+    })
+    .optional(),
+});
+
+const WAIT = 'must be a duration such as "10m", or "approval"';
+
+const checkpoint = z.strictObject({
+  At: percentSchema.meta({
+    description: 'The share of replaced instances at which to stop: "1%" to "100%", ascending',
+    examples: ['50%'],
+  }),
+  Wait: z.union([z.literal('approval'), durationSchema], { error: WAIT }).meta({
+    description: 'For how long, or "approval" for until `group resume`',
+    shape: 'duration or `approval`',
+    examples: ['10m', 'approval'],
+  }),
+});
+
+export const updating = z.strictObject({
+  MaxUnavailable: amountSchema
+    .meta({
+      description:
+        'Healthy instances that voluntary disruption may take at once; a share rounds down, to at least 1 without surge',
+      default: DEFAULTS.Updating.MaxUnavailable,
+      examples: [1, '20%'],
+    })
+    .optional(),
+  MaxSurge: amountSchema
+    .meta({
+      description: 'Instances above the size during a roll; a share rounds up; 0 for pets',
+      default: DEFAULTS.Updating.MaxSurge,
+      examples: [2, '10%'],
+    })
+    .optional(),
+  Duration: durationSchema
+    .meta({
+      description: 'How long a new instance must be healthy; not together with Count',
+      absent: 'the first healthy check is enough',
+      examples: ['30s'],
+    })
+    .optional(),
+  Count: z
+    .int()
+    .min(0)
+    .max(1_000)
+    .meta({
+      description:
+        'For how many checks in a row, at least ten seconds apart, a new instance must be healthy; not together with Duration',
+      absent: 'the first healthy check is enough',
+      examples: [2],
+    })
+    .optional(),
+  SkipBeforeInstanceDestroy: z
+    .literal('drain')
+    .nullable()
+    .meta({ description: '"drain" skips draining in a roll', absent: 'none: instances are drained' })
+    .optional(),
+  DrainTimeout: lastingSchema
+    .meta({ description: 'Limit for one drain', default: DEFAULTS.Updating.DrainTimeout, examples: ['10m'] })
+    .optional(),
+  HealthTimeout: lastingSchema
+    .meta({
+      description: 'How long a new instance has to become healthy in a roll',
+      default: DEFAULTS.Updating.HealthTimeout,
+      examples: ['5m'],
+    })
+    .optional(),
+  Canary: canary
+    .meta({
+      description: 'Replace these first, watch them, then the rest',
+      absent: 'none: the first replacement goes alone',
+      examples: [{ Size: 1, Bake: '5m' }],
+    })
+    .optional(),
+  Checkpoints: z
+    .array(checkpoint)
+    .max(MAX_LISTED)
+    .meta({
+      description: 'Shares at which the rollout stops, ascending',
+      absent: 'none',
+      examples: [[{ At: '50%', Wait: 'approval' }]],
+    })
+    .optional(),
+  Bake: durationSchema
+    .meta({
+      description: 'How long to watch at the end, before the rollout counts as done',
+      default: DEFAULTS.Updating.Bake,
+      examples: ['10m'],
+    })
+    .optional(),
+  MaxFailures: z
+    .int()
+    .min(0)
+    .max(MAX_SIZE)
+    .meta({
+      description: 'New instances that may fail before OnFailure',
+      default: DEFAULTS.Updating.MaxFailures,
+      examples: [1],
+    })
+    .optional(),
+  OnFailure: z
+    .enum(['pause', 'rollback', 'continue'])
+    .meta({
+      description: 'What happens when more than MaxFailures failed, or an alarm or the deadline says so',
+      default: DEFAULTS.Updating.OnFailure,
+      examples: ['rollback'],
+    })
+    .optional(),
+  Alarms: z
+    .array(z.string().min(1).max(255))
+    .max(MAX_LISTED)
+    .meta({
+      description:
+        'CloudWatch alarms that fail the rollout while in ALARM; one that is missing, unreadable or without data makes it wait',
+      absent: 'none',
+      examples: [['web-errors']],
+    })
+    .optional(),
+  Deadline: lastingSchema
+    .meta({ description: 'Limit for the whole rollout', absent: 'none', examples: ['2h'] })
+    .optional(),
+  MaintenanceWindows: z
+    .array(maintenanceWindow)
+    .max(MAX_LISTED)
+    .meta({
+      description: 'When voluntary disruption is allowed',
+      absent: 'always',
+      examples: [[{ Cron: '0 2 * * SAT-SUN', Duration: '3h', TimeZone: 'Europe/Berlin' }]],
+    })
+    .optional(),
+  AllowQuorumLoss: z
+    .boolean()
+    .meta({ description: 'Lets a quorum of one or two roll', default: DEFAULTS.Updating.AllowQuorumLoss })
+    .optional(),
+  Strategy: z
+    .enum(['rolling', 'opportunistic'])
+    .meta({
+      description:
+        'rolling: outdated instances are replaced at once. opportunistic: only when they are replaced for another reason',
+      default: DEFAULTS.Updating.Strategy,
+      examples: ['opportunistic'],
+    })
+    .optional(),
+});
