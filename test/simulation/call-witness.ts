@@ -77,7 +77,7 @@ export const witnessCalls = ({ cloud, planes, truth, blame }: Parts) => {
   const isOwned = ({ stack }: Plane, id: string): boolean => {
     const entry = cloud.ec2.books.get(id);
     const launched = entry !== undefined && !entry.foreign && entry.tagsAtLaunch['holdfast.stack'] === stack;
-    return launched || cloud.ec2.instance(id)?.tags['holdfast.stack'] === stack;
+    return (launched && !truth.isDetached(id)) || cloud.ec2.instance(id)?.tags['holdfast.stack'] === stack;
   };
   return {
     call: ({ principal, operation, input }: AuthorisedCall): void => {

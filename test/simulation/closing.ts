@@ -44,6 +44,7 @@ export const close = async (world: SimulatedWorld): Promise<void> => {
   for (let quiet = 0; quiet < QUIET_LOOKS; ) {
     await clock.advance(MINUTE_MS / 2);
     if (world.violations.length > 0) return;
+    freeAddresses(world);
     const open = await whatIsOpen(world);
     quiet = open.length === 0 ? quiet + 1 : 0;
     if (open.length > 0 && clock.now() > from + LONGEST_MS) {
@@ -57,6 +58,12 @@ export const close = async (world: SimulatedWorld): Promise<void> => {
 /** Whoever stopped an instance starts it again: nothing else ends that. */
 const startAll = ({ cloud: { ec2 } }: SimulatedWorld): void => {
   for (const { id, state } of ec2.instances()) if (state === 'stopped') ec2.others.start(id);
+};
+
+/** A detached pet keeps its address, and the status asks its user to terminate it. */
+const freeAddresses = ({ cloud: { ec2 }, truth }: SimulatedWorld): void => {
+  for (const { id, tags } of ec2.instances())
+    if (tags['infrakit.logical_id'] !== undefined && truth.isDetached(id)) ec2.others.terminate(id);
 };
 
 const reconnectAll = ({ models, cloud }: SimulatedWorld): void => {
@@ -105,7 +112,8 @@ const lastWanted = (steps: readonly Step[], plane: PlaneName, group: string): Wa
   );
   const last = wants.at(-1);
   if (last === undefined) return undefined;
-  const { bad: _, updating, scaling, ...kept } = last;
+  // Without `Encryption`, the step that is in force stays.
+  const { bad: _, encryption: _step, updating, scaling, ...kept } = last;
   const { Checkpoints: __, Strategy: ___, Deadline: ____, ...steady } = updating ?? {};
   const { Schedules: _____, ...constant } = scaling ?? {};
   // Volumes that have grown never get smaller.
@@ -241,6 +249,7 @@ const strays = ({ cloud, truth }: SimulatedWorld, plane: Plane): readonly Open[]
       const group = plane.table.groups.get(tagsAtLaunch['infrakit.group'] ?? '');
       if (group === undefined) return true;
       if (group.watch !== 'watched' || plane.table.instances.get(group.id)?.has(id)) return false;
+      if (truth.isDetached(id)) return !group.aside?.some(({ instance }) => instance === id);
       return !truth.isLeft(id, plane.stack, group.id) || !group.foreign.some((foreign) => foreign === id);
     })
     .map(({ id }) => ({ rule: 'leftover', why: `${plane.stack}: ${id} is on no record` }));

@@ -1,3 +1,4 @@
+import type { AsideAs } from '../../lib/core/set-aside.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
@@ -18,17 +19,19 @@ export const asideIn = (seed: number, lengthMs: number): readonly Step[] => {
     version: 0,
     repair: { Grace: '1m' },
   };
+  // In each third of them, members are detached.
+  const out = Math.floor(seed / ONE_IN) % 3 === 1 ? 'detached' : 'standby';
   return [
     { at: luck.upTo(5_000), do: 'commit', ...OF, wanted },
     ...Array.from({ length: luck.from(2, 4) }, (_, index) =>
-      episodeOf(luck, 150_000 + luck.upTo(lengthMs), { ...wanted, version: index + 1 }),
+      episodeOf(luck, 150_000 + luck.upTo(lengthMs), { ...wanted, version: index + 1 }, out),
     ).flat(),
   ];
 };
 
 /** Some are set aside, and soon after that the group wants what they outlive; now and then they are hurt, or taken back. */
-const episodeOf = (luck: Dice, at: number, wanted: Wanted): readonly Step[] => {
-  const as = luck.one(['protected', 'standby'] as const);
+const episodeOf = (luck: Dice, at: number, wanted: Wanted, out: AsideAs): readonly Step[] => {
+  const as = luck.one(['protected', out] as const);
   const of = () => ({ ...OF, luck: luck.fraction(), as }) as const;
   const length = luck.one(['2m', '6m', '15m']);
   const wish = luck.chance(0.5) ? wanted : { ...wanted, size: 1, version: wanted.version - 1 };

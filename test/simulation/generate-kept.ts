@@ -9,6 +9,10 @@ const REST = 7;
 
 const OF = { plane: 'one', group: 'kept' } as const;
 
+const KINDS = ['etcd', 'etcd', 'zookeeper', 'mysql', 'etcd', 'zookeeper', 'mysql'] as const;
+/** Each fourth of them begins in the clear, and takes the next step with each commit. */
+const ENCRYPTION = ['none', 'allowed', 'preferred'];
+
 /** They need machines that run models. */
 export const hasKept = (seed: number): boolean => seed % ONE_IN === REST;
 
@@ -16,10 +20,15 @@ export const hasKept = (seed: number): boolean => seed % ONE_IN === REST;
 export const keptIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (!hasKept(seed)) return [];
   const luck = dice(seededRandom(seed * 6007 + 71));
+  const turn = Math.floor(seed / ONE_IN);
+  const config = (version: number) => ({
+    version,
+    ...(turn % 4 === 2 ? { encryption: ENCRYPTION[version] } : {}),
+  });
   const wanted: Wanted = {
-    kind: Math.floor(seed / ONE_IN) % 3 === 2 ? 'zookeeper' : 'etcd',
+    kind: KINDS[turn % KINDS.length] ?? 'etcd',
     size: luck.one([3, 3, 5]),
-    version: 0,
+    ...config(0),
     disk: { sizeGib: 10 },
     repair: { Grace: '2m' },
     ...(luck.chance(0.3) ? { updating: { MaxUnavailable: 2 } } : {}),
@@ -32,7 +41,7 @@ export const keptIn = (seed: number, lengthMs: number): readonly Step[] => {
     ...Array.from({ length: luck.from(0, 3) }, () => fault(luck, later())),
     ...Array.from(
       { length: luck.from(1, 2) },
-      (_, index): Step => ({ at: later(), do: 'commit', ...OF, wanted: { ...wanted, version: index + 1 } }),
+      (_, index): Step => ({ at: later(), do: 'commit', ...OF, wanted: { ...wanted, ...config(index + 1) } }),
     ),
   ];
 };

@@ -115,7 +115,10 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
     },
     putHook: async (group, id, field, value, before) => {
       if (field === 'serviceAnswer' && Object(value).result === 'done') parts.truth.unprepared.delete(id);
-      return store.putHook(group, id, field, value, before);
+      const isWritten = await store.putHook(group, id, field, value, before);
+      // From here on, also when EventBridge never takes the question.
+      if (isWritten && field === 'serviceWait' && before === undefined) parts.truth.unprepared.add(id);
+      return isWritten;
     },
     putInstances: async (group, records, fence) => {
       for (const { id } of records.filter(({ everHealthy }) => everHealthy)) {
@@ -157,7 +160,10 @@ const SKEW_MS = 5_000;
 const standingBy = ({ aside = [] }: GroupRecord, at: number): ReadonlySet<string> =>
   new Set(
     aside
-      .filter(({ as, since, until }) => as === 'standby' && since !== undefined && at < until)
+      .filter(
+        ({ as, since, until }) =>
+          since !== undefined && (as === 'detached' || (as === 'standby' && at < until)),
+      )
       .map(({ instance }) => instance),
   );
 

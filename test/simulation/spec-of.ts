@@ -13,22 +13,23 @@ const FLAVORS: Readonly<Record<Wanted['kind'], string>> = {
   swarm: 'swarm/manager',
   etcd: 'etcd',
   zookeeper: 'zookeeper',
+  mysql: 'mysql',
 };
 
 /** Where members of clusters have their data. */
-const MOUNTS: Partial<Record<Wanted['kind'], string>> = { etcd: '/var/lib/etcd' };
+const MOUNTS: Partial<Record<Wanted['kind'], string>> = { etcd: '/var/lib/etcd', mysql: '/var/lib/mysql' };
 
 const flavorOf = (group: string, { kind, disk }: Wanted): Record<string, Json> => {
-  if (kind === 'swarm' || kind === 'etcd') return { Cluster: group };
+  if (kind === 'swarm' || kind === 'etcd' || kind === 'mysql') return { Cluster: group };
   return kind === 'zookeeper' && disk ? { DataDir: '/data/zookeeper' } : {};
 };
 
 /** Groups of these kinds form a quorum. */
 export const hasQuorum = ({ kind }: Pick<Wanted, 'kind'>): boolean =>
-  kind === 'swarm' || kind === 'etcd' || kind === 'zookeeper';
+  kind === 'swarm' || kind === 'etcd' || kind === 'zookeeper' || kind === 'mysql';
 
 const isPets = ({ kind }: Wanted): boolean =>
-  kind === 'pets' || kind === 'named' || kind === 'etcd' || kind === 'zookeeper';
+  kind === 'pets' || kind === 'named' || kind === 'etcd' || kind === 'zookeeper' || kind === 'mysql';
 
 /** The private addresses that the pets of a group are known by. */
 export const placesOf = (plane: PlaneName, group: string, size: number): readonly string[] => {
@@ -52,7 +53,7 @@ const ownOf = (slots: readonly string[], numbers: readonly number[]): Record<str
 /** The document that a user would have written. */
 export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDocument => {
   const { kind, size, version, bad, spot, spotShare, updating, repair, scaling, disk, warm, hooks } = wanted;
-  const { interfaces, ages } = wanted;
+  const { interfaces, ages, encryption } = wanted;
   const run: Record<string, Json> = {
     ImageId: bad ? 'ami-0bad' : 'ami-0abc',
     InstanceType: ['t3.small', 't3.medium', 't3.large', 't3.micro'][version % 4] ?? 't3.small',
@@ -86,6 +87,7 @@ export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDoc
       ...(scaling === undefined ? {} : { Scaling: scaling }),
       ...(spotShare === undefined ? {} : { Spot: spotShare }),
       ...(warm === undefined ? {} : { Warm: warm }),
+      ...(encryption === undefined ? {} : { Encryption: encryption }),
       ...(ages ? { Lifetime: '1d' } : {}),
       ...(hooks === undefined ? {} : { Hooks: hooks }),
     },

@@ -4,7 +4,7 @@ import type { FaultRule } from '../../lib/local/fault-rule.js';
 
 /** What a group of a story is declared as, at one moment; `specOf` makes the document of it. Plain JSON. */
 export interface Wanted {
-  readonly kind: 'cattle' | 'spread' | 'pets' | 'named' | 'swarm' | 'etcd' | 'zookeeper';
+  readonly kind: 'cattle' | 'spread' | 'pets' | 'named' | 'swarm' | 'etcd' | 'zookeeper' | 'mysql';
   /** Instances of cattle; the first so many places of pets. */
   readonly size: number;
   /** Another one is another config. */
@@ -20,6 +20,8 @@ export interface Wanted {
   readonly repair?: { readonly [key: string]: Json };
   /** A volume that outlives its instances. */
   readonly disk?: { readonly sizeGib: number };
+  /** Its `Encryption`. */
+  readonly encryption?: string;
   /** Instances that wait until they are needed. */
   readonly warm?: { readonly [key: string]: Json };
   /** Which network interfaces its pets are launched on, by their numbers. */

@@ -114,6 +114,12 @@ export class Truth {
     return this.#freed.has(id) && isHidden && !this.#isWatched(stack, group, id);
   }
 
+  /** A user has taken it out of service, and its control plane has let it go. */
+  isDetached(id: string): boolean {
+    const sight = this.stoodBy.has(id) ? this.#cloud.ec2.instance(id) : undefined;
+    return sight !== undefined && LIVE.has(sight.state) && sight.tags['holdfast.stack'] === undefined;
+  }
+
   /** Live instances of a group that are not warm: launched by us under its tags, or adopted. */
   members(stack: string, group: string): readonly InstanceSight[] {
     return this.#ofGroup(stack, group).filter(({ tags }) => tags['holdfast.warm'] === undefined);
@@ -162,7 +168,7 @@ export class Truth {
     const launched = entry.foreign ? undefined : entry.tagsAtLaunch;
     if (launched !== undefined) {
       const isOfGroup = launched['holdfast.stack'] === stack && launched['infrakit.group'] === group;
-      return isOfGroup && !this.isLeft(id, stack, group);
+      return isOfGroup && !this.isLeft(id, stack, group) && !this.isDetached(id);
     }
     const tagged = tags['holdfast.stack'] === stack && tags['infrakit.group'] === group;
     return tagged && (this.adopted.has(id) || this.#isWatched(stack, group, id));
