@@ -2,10 +2,11 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { SETUP_FILES, TEST_ENVIRONMENT } from './test/support/offline.js';
 
-/** Vitest begins with the largest files. Those of kept disks are the smallest, and take longest. */
+/** Vitest begins with the largest files. These take longest, though some are the smallest. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification) => Number(!moduleId.includes('/kept-'));
+    const rank = ({ moduleId }: TestSpecification) =>
+      Number(!/\/(?:kept-|mysql|zookeeper)[^/]*$/.test(moduleId));
     return (await super.sort(files)).sort((one, other) => rank(one) - rank(other));
   }
 }

@@ -22,6 +22,12 @@ on_time() {
   "$@"
 }
 
+# What has no time limit takes only what all others leave.
+at_leisure() {
+  local gently='nice -n 19'
+  "$@"
+}
+
 # Shows what a command says, and keeps it in $log. Without a pipe, which a process that it leaves behind would hold open.
 logged() {
   local code=0 running shown
@@ -118,10 +124,14 @@ run_again() {
   record $((SECONDS - from)) "$good" "$bad" "again: ${command[*]}"
 }
 
-# use_node VERSION: what follows runs on that Node, which conda-forge serves. Fails where it cannot be had.
-use_node() {
+# install_node VERSION: from conda-forge. Fails where it cannot be had.
+install_node() {
   command -v micromamba >/dev/null 2>&1 || return
-  micromamba create --yes --quiet --prefix "$work/node-$1" --channel conda-forge "nodejs=$1" || return
+  micromamba create --yes --quiet --prefix "$work/node-$1" --channel conda-forge "nodejs=$1"
+}
+
+# use_node VERSION: what follows runs on that Node, if it was installed.
+use_node() {
   PATH="$work/node-$1/bin:$PATH"
   heading "from here on Node $(node --version)"
 }

@@ -24,7 +24,7 @@ describeOnNodes('a MariaDB Galera cluster', () => {
         Encryption: 'none',
         Repair: { Grace: '1m' },
         // One command in ten is lost, and so may be that of a drain.
-        Updating: { HealthTimeout: '3m', MaxFailures: 3 },
+        Updating: { HealthTimeout: '3m', DrainTimeout: '1m', MaxFailures: 3 },
       },
     });
   const idAt = (address: string): string =>
