@@ -66,7 +66,9 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
     const places = slot === undefined ? undefined : declared.flatMap((it) => allowanceOf(it).places ?? []);
     const live = truth
       .takingRoom(stack ?? '', group, places)
-      .filter(({ id }) => slot !== undefined || !truth.stoodBy.has(id)).length;
+      .filter(
+        ({ id }) => slot !== undefined || !(truth.stoodBy.has(id) || truth.isBackWithin(id, ORDERED_MS)),
+      ).length;
     const ceiling = Math.max(0, ...declared.map(highestCeiling));
     if (live > ceiling)
       blame('ceiling', `${name}: ${live} live at the launch of ${entry.id}, at most ${ceiling}`);

@@ -193,6 +193,7 @@ const checkLaunches = (
   const live = truth
     .takingRoom(stack, group.id, places)
     .filter(({ id }) => !stuck.has(id) && !standing.has(id))
+    .filter(({ id }) => places !== undefined || !truth.isBackWithin(id, parts.blindMs))
     .filter((sight) => places !== undefined || !isLeavingZone(group, parts.now())(sight));
   // The instance that has a pet's address may be one that nobody could find: its order waits, and adds none.
   const held = new Set(live.flatMap(({ tags }) => tags['infrakit.logical_id'] ?? []));

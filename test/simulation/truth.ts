@@ -35,6 +35,8 @@ export class Truth {
   readonly #served = new Set<string>();
   /** Ended, and the function that EC2's events go to has not looked it up since. */
   readonly #unheard = new Map<string, number>();
+  /** When members that were stopped, and not warm, were started again. */
+  readonly #startedAt = new Map<string, number>();
   /** Volumes that each instance boots for. */
   readonly #disks = new Map<string, readonly string[]>();
 
@@ -52,6 +54,12 @@ export class Truth {
     cloud.ec2.books.onChange(({ id, state }, before) => {
       if (before !== undefined && LIVE.has(before.state) && !LIVE.has(state))
         this.#unheard.set(id, cloud.clock.now());
+      if (
+        before?.state === 'stopped' &&
+        state === 'pending' &&
+        this.tagsOf(id)?.['holdfast.warm'] === undefined
+      )
+        this.#startedAt.set(id, cloud.clock.now());
     });
   }
 
@@ -86,6 +94,11 @@ export class Truth {
     if (available) this.#served.add(sight.id);
     if (this.#since.get(sight.id)?.available !== available)
       this.#since.set(sight.id, { available, at: this.#cloud.clock.now() });
+  }
+
+  /** Somebody has started it again so lately: its stand-in may still come. */
+  isBackWithin(id: string, ms: number): boolean {
+    return this.#cloud.clock.now() - (this.#startedAt.get(id) ?? Number.NEGATIVE_INFINITY) <= ms;
   }
 
   /** A pass has called it healthy. */
