@@ -180,7 +180,7 @@ describe('mysql', () => {
   });
 
   it('it says that quorum is lost when those who answer are in no primary component', () => {
-    const reason = 'i-00 sees 1 members, too few for a primary component';
+    const reason = 'i-00 sees 1 member, too few for a primary component';
     expect(view(cut('10.0.1.10'), undefined, JOINING)).toEqual({ kind: 'lost', reason });
     expect(judged(cut('10.0.1.10'), undefined, JOINING)).toEqual(Array(3).fill(`unknown: ${reason}`));
   });

@@ -152,8 +152,17 @@ const insist = async (
     await clock.runUntil(() => answer !== undefined, { limitMs: MINUTE_MS });
     note(`< ${answer}`);
     if (answer === '') return;
+    untagStrangers(world, answer ?? '');
     await clock.advance(MINUTE_MS);
   }
+};
+
+/** As a refused commit asks, of instances that it would have to adopt. */
+const untagStrangers = ({ cloud: { ec2 } }: SimulatedWorld, refusal: string): void => {
+  if (!refusal.includes('the tag infrakit.group=')) return;
+  for (const { id, tags } of ec2.instances())
+    if (refusal.includes(id) && tags['holdfast.stack'] === undefined)
+      ec2.others.untag(id, ['infrakit.group']);
 };
 
 /** People restore what reads as zeros, and give up what is lost. */

@@ -1,5 +1,6 @@
 import { InvalidInputError, RefusedError } from '../../core/errors.js';
 import type { Scaling } from '../../core/group-spec.js';
+import { plural } from '../../core/plural.js';
 import type { Committed, Params } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
 import { limitsInForce } from '../window/limits-in-force.js';
@@ -30,7 +31,7 @@ export const holdSize = (
           `group "${ID}" has ${min} to ${max} instances now, not ${Size}: Scaling says so`,
         );
       const until = now + durationOf(For);
-      const words = `at ${Size} instances until ${new Date(until).toISOString()}, whatever its load`;
+      const words = `at ${plural(Size, 'instance')} until ${new Date(until).toISOString()}, whatever its load`;
       const answer = { ID, Plan: `Stays ${words}`, Changed: true, Destroys: 0, Warnings: [] };
       if (Pretend) return { answer };
       return {

@@ -4,6 +4,7 @@ import { declaredSize, type GroupSpec } from '../../core/group-spec.js';
 import type { GroupId, InstanceId, LogicalId } from '../../core/ids.js';
 import { type InstanceDescription, type InstanceRecord, isPresent } from '../../core/instance.js';
 import { placeOf } from '../../core/place-of.js';
+import { plural } from '../../core/plural.js';
 import {
   BOOTSTRAP_HASH,
   CONFIG_HASH_TAG,
@@ -52,7 +53,7 @@ export const findAdoption = async (
   const declared = declaredSize(allocation);
   const serving = adopted.filter(({ tags }) => tags[WARM_TAG] === undefined);
   if (serving.length > 0 && serving.length + members.length > declared)
-    throw tooMany(group, serving, declared);
+    throw tooMany(group, serving, members.length, declared);
   if (places !== undefined) requirePlaces(group, adopted, members, places);
   const current: readonly (string | undefined)[] = [spec.configHash, BOOTSTRAP_HASH];
   const others = serving.filter((instance) => !current.includes(instance.tags[CONFIG_HASH_TAG]));
@@ -87,14 +88,21 @@ const isMissing = (
   return !isOrdered && members.every(({ logicalId }) => logicalId !== place);
 };
 
-const tooMany = (group: GroupId, adopted: readonly InstanceDescription[], declared: number): RefusedError => {
+const tooMany = (
+  group: GroupId,
+  adopted: readonly InstanceDescription[],
+  members: number,
+  declared: number,
+): RefusedError => {
   const ids = adopted
     .map((instance) => instance.id)
     .slice(0, 5)
     .join(', ');
+  const carry = plural(adopted.length, 'instance carries', 'instances carry');
+  const beside = members === 0 ? '' : `, beside ${plural(members, 'member')},`;
   return new RefusedError(
-    `${adopted.length} instances carry the tag infrakit.group=${group} (${ids}…) but ${declared} are declared: ` +
-      'declare at least as many to adopt them, or take the tag off those that are not yours',
+    `${carry} the tag infrakit.group=${group} (${ids}${adopted.length > 5 ? '…' : ''})${beside} but the declared size is ${declared}: ` +
+      `declare at least ${adopted.length + members} to adopt them, or take the tag off those that are not yours`,
   );
 };
 

@@ -2,6 +2,7 @@ import { budgetOf } from '../../core/amount.js';
 import type { GroupRecord } from '../../core/group-record.js';
 import { type Allocation, declaredSize, type Revision } from '../../core/group-spec.js';
 import type { Issue } from '../../core/issue.js';
+import { plural } from '../../core/plural.js';
 import type { Compared, Filled } from './compare-members.js';
 import type { Origin } from './origin.js';
 
@@ -35,7 +36,7 @@ const changedKind = ({ before, revision, members }: CommitFacts): Issue | undefi
   const names = { size: 'Size', logicalIds: 'LogicalIDs' };
   return {
     path: 'Properties.Allocation',
-    message: `${names[from]} cannot become ${names[to]} while ${members.count} instances run: scale the group to 0 first, or use another id`,
+    message: `${names[from]} cannot become ${names[to]} while ${plural(members.count, 'instance runs', 'instances run')}: scale the group to 0 first, or use another id`,
   };
 };
 
@@ -62,7 +63,7 @@ const unallowedShrink = (facts: CommitFacts): Issue | undefined => {
     return undefined;
   const ends = beyondBudget(before, revision, members.filled);
   const sizes = `from ${declaredSize(before.spec.allocation)} to ${declaredSize(revision.spec.allocation)}`;
-  const message = `shrinks ${sizes}: add "Allow": ["shrink"] to end ${ends} instances at once`;
+  const message = `shrinks ${sizes}: add "Allow": ["shrink"] to end ${plural(ends, 'instance')} at once`;
   return ends > 0 ? { path: 'Properties.Allocation', message } : undefined;
 };
 

@@ -1,4 +1,5 @@
 import { HoldfastError } from '../../core/errors.js';
+import { plural } from '../../core/plural.js';
 import type { CommitRequest } from './commit-groups.js';
 import type { Proposal } from './propose-commit.js';
 
@@ -16,7 +17,7 @@ export const requireConfirmed = (request: CommitRequest, proposals: readonly Pro
     const group = `group "${parsed.spec.id}"`;
     if (destroys > 0)
       return [
-        `${group}: ${plan}; that terminates ${destroys} instances at once, more than its budget allows`,
+        `${group}: ${plan}; that terminates ${plural(destroys, 'instance')} at once, more than its budget allows`,
       ];
     return leap !== undefined && request.asksToGrow ? [`${group} ${leap}`] : [];
   });

@@ -1,6 +1,7 @@
 import { parseAmount } from '../../config/values.js';
 import { resolveAmount } from '../../core/amount.js';
 import { isJsonObject, type Json, type JsonObject } from '../../core/json.js';
+import { plural } from '../../core/plural.js';
 import { withAllocation } from '../../core/with-allocation.js';
 import { type AsgFacts, findAsg, readAsg } from '../asg/asg-facts.js';
 import { latticeOf, targetGroupsOf } from '../asg/asg-instance.js';
@@ -74,7 +75,7 @@ export const move: Command = {
         ...(declared === size
           ? []
           : [
-              `${given.word(1)} declares ${String(declared ?? 0)} instances, and there are ${size}: write "Size: ${size}"`,
+              `${given.word(1)} declares ${plural(Number(declared ?? 0), 'instance')}, and there are ${size}: write "Size: ${size}"`,
             ]),
         `${name} stays, with its processes suspended: delete it when you need no way back`,
       ].join('\n'),

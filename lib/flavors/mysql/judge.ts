@@ -1,6 +1,7 @@
 import type { ClusterView } from '../../core/cluster.js';
 import type { InstanceId } from '../../core/ids.js';
 import type { HealthReport } from '../../core/instance.js';
+import { plural } from '../../core/plural.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
 import { CANNOT_SAY, QUORUM_LOST } from '../node/boot-script.js';
 import { type Said, type Sight, said } from './answer.js';
@@ -48,7 +49,7 @@ const ofPrimary = ({ state, ready }: Sight): HealthReport => {
 const trouble = ({ divided, sights }: Said): string | undefined => {
   if (divided) return 'members are of different clusters';
   const cut = [...sights.values()].find(({ status }) => status === 'non-Primary');
-  return cut && `${cut.id} sees ${cut.members.size} members, too few for a primary component`;
+  return cut && `${cut.id} sees ${plural(cut.members.size, 'member')}, too few for a primary component`;
 };
 
 const words = (output: NodeOutput | undefined): string => {

@@ -80,7 +80,7 @@ export const adoption = () =>
     scenario('it refuses more ownerless instances than are declared, and touches none', async (world) => {
       const old = infrakit(world, 'legacy', 4);
       await expect(world.commit(cattle('legacy', 3))).rejects.toThrow(
-        /4 instances carry the tag infrakit.group=legacy/,
+        /4 instances carry the tag infrakit.group=legacy .* declare at least 4 /,
       );
       await world.advance(180);
       for (const id of old) expect(world.cloud.ec2.instance(id)?.tags['holdfast.stack']).toBeUndefined();

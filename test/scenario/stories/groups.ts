@@ -117,7 +117,7 @@ export const groups = () =>
       await world.commit(cattle('web', 1));
       await world.settle('web');
       await expect(world.commit(pets('web', PET_ADDRESSES))).rejects.toThrow(
-        /Size cannot become LogicalIDs while 1 instances run/,
+        /Size cannot become LogicalIDs while 1 instance runs/,
       );
     });
 

@@ -1,3 +1,4 @@
+import { plural } from '../../../core/plural.js';
 import type { GroupDetail, SizesView } from '../../protocol.js';
 import { CHART, sinceKnown, sizeChart } from '../format/size-chart.js';
 import { momentText } from '../format/time.js';
@@ -44,4 +45,4 @@ const Drawn = ({ sizes }: { readonly sizes: SizesView }) => {
 
 /** The same for who does not see it. */
 const changesText = ({ sizes, until }: SizesView): string =>
-  sizes.map(({ at, size }) => `${size} instances from ${momentText(at, until)}`).join(', ');
+  sizes.map(({ at, size }) => `${plural(size, 'instance')} from ${momentText(at, until)}`).join(', ');
