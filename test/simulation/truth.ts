@@ -129,8 +129,8 @@ export class Truth {
 
   /** A user has taken it out of service, and its control plane has let it go. */
   isDetached(id: string): boolean {
-    const sight = this.stoodBy.has(id) ? this.#cloud.ec2.instance(id) : undefined;
-    return sight !== undefined && LIVE.has(sight.state) && sight.tags['holdfast.stack'] === undefined;
+    const tags = this.stoodBy.has(id) ? this.tagsOf(id) : undefined;
+    return tags !== undefined && tags['holdfast.stack'] === undefined;
   }
 
   /** Live instances of a group that are not warm: launched by us under its tags, or adopted. */
@@ -143,8 +143,10 @@ export class Truth {
     return this.#ofGroup(stack, group).filter(({ tags }) => tags['holdfast.warm'] !== undefined);
   }
 
+  /** Of a live instance: those of a terminated one fade. */
   tagsOf(id: string): Readonly<Record<string, string>> | undefined {
-    return this.#cloud.ec2.instance(id)?.tags;
+    const sight = this.#cloud.ec2.instance(id);
+    return sight !== undefined && LIVE.has(sight.state) ? sight.tags : undefined;
   }
 
   #ofGroup(stack: string, group: string): readonly InstanceSight[] {
