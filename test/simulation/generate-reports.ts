@@ -2,10 +2,11 @@ import { seededRandom } from '../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Action, PlaneName, Step, Wanted } from './story.js';
 
-/** Stories of lower seeds have none but these two, which mutants are looked for in. */
+/** Stories of lower seeds have none but these three, which mutants are looked for in. */
 const FIRST_WITH_EPISODES = 501;
 const NAMED_PETS = { oneIn: 12, rest: 6 };
 const IN_BETWEEN = { oneIn: 50, rest: 7 };
+const OVERTAKEN = { oneIn: 50, rest: 9 };
 
 /** A group that an episode may happen to. */
 export interface Scene {
@@ -74,6 +75,15 @@ const commandInBetween: Episode = (luck, { plane, group, wanted }) => {
   ];
 };
 
+/** The write of an order reaches the table when another pass has long had the lease. */
+const overtakenWrite = (luck: Dice, at: number): readonly Step[] => {
+  const rule = { kind: 'late-effect', service: 'DynamoDB', operation: 'update', times: 1 } as const;
+  return [
+    { at, do: 'fault', rule: { ...rule, ms: luck.from(30, 60) * 1000 } },
+    { at, do: 'commit', plane: 'one', group: 'late', wanted: { kind: 'cattle', size: 2, version: 0 } },
+  ];
+};
+
 /** The same, drawn apart: the stories that had none of these stay as they were. */
 const LATER_EPISODES: readonly Episode[] = [
   // Frozen for long in the middle of a roll, while new ones boot slowly.
@@ -123,6 +133,7 @@ const playedAt = (from: number, episode: ReturnType<Episode>): readonly Step[] =
 /** Beside what the story has anyway, by luck of their own, so that nothing else moves. */
 export const episodesOf = (seed: number, scenes: readonly Scene[], lengthMs: number): readonly Step[] => {
   const luck = dice(seededRandom(seed * 6007 + 31));
+  if (seed % OVERTAKEN.oneIn === OVERTAKEN.rest) return overtakenWrite(luck, luck.upTo(lengthMs));
   if (seed < FIRST_WITH_EPISODES) {
     if (seed % NAMED_PETS.oneIn === NAMED_PETS.rest) return namedPets(luck);
     const isOne = seed % IN_BETWEEN.oneIn === IN_BETWEEN.rest;

@@ -29,6 +29,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'lib/app/pass/pass-state.ts',
     find: 'fence,\n    ...(asIntended',
     replace: '...(asIntended',
+    rule: 'fence',
   },
   {
     name: 'forget the launches on the ledger',
@@ -225,7 +226,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'begin a size anew at each commit',
     file: 'lib/core/scaling/in-force.ts',
     find: 'return followAll(group.scaled, {',
-    replace: 'return followLoad(group.status.revision === group.revision ? group.scaled : undefined, {',
+    replace: 'return followAll(group.status.revision === group.revision ? group.scaled : undefined, {',
     rule: 'reset',
   },
   {

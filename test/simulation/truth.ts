@@ -37,6 +37,8 @@ export class Truth {
   readonly #unheard = new Map<string, number>();
   /** When members that were stopped, and not warm, were started again. */
   readonly #startedAt = new Map<string, number>();
+  /** Groups whose members form a cluster. */
+  readonly #clustered = new Set<string | undefined>();
   /** Volumes that each instance boots for. */
   readonly #disks = new Map<string, readonly string[]>();
 
@@ -51,7 +53,9 @@ export class Truth {
     this.#cloud = cloud;
     this.#models = models;
     this.#isWatched = isOnRecord;
-    cloud.ec2.books.onChange(({ id, state }, before) => {
+    cloud.ec2.books.onChange(({ id, state, tagsAtLaunch }, before) => {
+      if (cloud.ec2.instance(id)?.instanceProfile !== undefined)
+        this.#clustered.add(tagsAtLaunch['infrakit.group']);
       if (before !== undefined && LIVE.has(before.state) && !LIVE.has(state))
         this.#unheard.set(id, cloud.clock.now());
       if (
@@ -195,14 +199,17 @@ export class Truth {
     return sight !== undefined && this.#isAvailable(sight);
   }
 
-  #isAvailable({ id, state, checks, instanceProfile }: InstanceSight, clusters = this.#clusters()): boolean {
+  #isAvailable(
+    { id, state, checks, instanceProfile, tags }: InstanceSight,
+    clusters = this.#clusters(),
+  ): boolean {
     if (state !== 'running' || this.unprepared.has(id)) return false;
     for (const { members, decides } of clusters) {
       const member = members.find(({ instance }) => instance === id);
       if (member !== undefined) return member.reachable && decides && this.#hasDisks(id);
     }
-    // Members of clusters alone are launched with a role.
-    if (instanceProfile !== undefined) return false;
+    // Members of clusters alone are launched with a role. A stranger that their group adopts has none, and is of no use to it.
+    if (instanceProfile !== undefined || this.#clustered.has(tags['infrakit.group'])) return false;
     return checks.instance === 'ok' && checks.system === 'ok' && this.#hasDisks(id);
   }
 
