@@ -7,21 +7,24 @@ import { atLength, thoroughly } from './test/support/thorough.js';
 /** What starts many processes, reads huge documents, or runs in real time: in CI, or by `HOLDFAST_THOROUGH=1 npx vitest run test/docs`. */
 const SLOW = [
   'test/cli/checkout.test.ts',
+  'test/cli/completion.test.ts',
   'test/cli/pipelines.test.ts',
   'test/cli/pipes.test.ts',
   'test/config/any-document.test.ts',
   'test/contract/dynamo-group-store.test.ts',
   'test/core/rollout/rollout-time.test.ts',
   'test/docs/readme-tour.test.ts',
+  'test/flavors/*-{boot,scripts}.test.ts',
   'test/flavors/shellcheck.test.ts',
   'test/kill/**',
   'test/local/persist.test.ts',
   'test/package/package.test.ts',
 ];
 
-/** The same for what plays many stories, or one at each of its calls. */
+/** The same for what plays many stories, one at each of its calls, or several rolls of a cluster. */
 const LONG = [
   'test/scenario/crashes.test.ts',
+  'test/scenario/{encryption,join,kept-*}.test.ts',
   'test/scenario/interleavings*.test.ts',
   'test/simulation/regressions.test.ts',
 ];
