@@ -85,11 +85,9 @@ describeOnNodes('a ZooKeeper ensemble on real nodes', () => {
   };
   const cli = async (instance: string, commands: readonly string[]): Promise<string> => {
     const lines = [...commands, 'quit'].join('\\n');
+    const servers = members().map(({ address }) => `${address}:2181`);
     return (
-      await world.exec(
-        instance,
-        `printf '${lines}\\n' | timeout 20 ${CLI} -server ${ADDRESSES.map((it) => `${it}:2181`).join(',')} 2>&1`,
-      )
+      await world.exec(instance, `printf '${lines}\\n' | timeout 20 ${CLI} -server ${servers.join(',')} 2>&1`)
     ).stdout;
   };
 
