@@ -50,7 +50,7 @@ export default defineConfig({
     hookTimeout: 90_000,
     // Modules keep nothing that tests share but caches; loading CDK and the SDK once a worker saves half the time.
     isolate: false,
-    // Nearly all that a simulated cloud makes dies young.
+    // Most objects of a simulated cloud are short-lived: a larger young generation saves garbage collections.
     execArgv: ['--max-semi-space-size=64'],
     // Each loads CDK and the SDK, so no more of them than can work at once.
     maxWorkers: Math.max(2, availableParallelism()),

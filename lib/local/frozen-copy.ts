@@ -24,7 +24,7 @@ function fieldsOf(value: object): object {
     throw new TypeError(`a table stores plain data only, not a ${value.constructor.name}`);
   }
   const fields = value as Readonly<Record<string, unknown>>;
-  // Assigned, it would set the prototype.
+  // A key `__proto__` has to exist before it is assigned, or the assignment sets the prototype.
   const copy: Record<string, unknown> = Object.hasOwn(value, '__proto__') ? { ['__proto__']: null } : {};
   for (const key in fields) if (isPresent(fields[key])) copy[key] = copyOf(fields[key]);
   return copy;

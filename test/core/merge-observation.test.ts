@@ -306,6 +306,12 @@ describe('what EC2 shows of warm members', () => {
     expect(stopped(byUser)).toMatchObject({ warm: 'preparing', health: 'unknown' });
   });
 
+  it('sees it stop though EC2 started it long before the answer came', () => {
+    const drawn = booting('i-1', SECOND, { state: 'pending', drawn: true, drawnAt: NOON - 2 * MINUTE });
+    const stopped = seen('i-1', 'stopped', { launchedAt: NOON - 2 * MINUTE, stateReason: itself });
+    expect(only(merge([drawn], [stopped]).records).state).toBe('stopped');
+  });
+
   it('believes no read from before it was started', () => {
     const drawn = booting('i-1', SECOND, { state: 'pending', drawn: true });
     const old = seen('i-1', 'stopped', { launchedAt: NOON - 60 * MINUTE, stateReason: itself });

@@ -34,7 +34,7 @@ const playBy = async (
 ): Promise<void> => {
   const count = Math.min(availableParallelism(), Math.max(1, to - from));
   const workers = Array.from({ length: count }, () =>
-    // Nearly all that a story makes dies young.
+    // A larger young generation saves garbage collections.
     fork(program, { execArgv: ['--max-semi-space-size=64'], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] }),
   );
   try {

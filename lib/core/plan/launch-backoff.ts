@@ -21,7 +21,10 @@ export const failedAgain = (
   return { failures, notBefore: now + delay, lastAt: now, reason, configHash, ...refused };
 };
 
-/** A time that a quicker clock has written is not, until it has come: it would undo each failure at once, and launches would never wait. */
+/**
+ * Whether `at` lies between the last failure and now. A clock that runs ahead writes times in the future; if those counted, each new
+ * failure would be forgotten at once.
+ */
 export const isSinceFailure = ({ lastAt }: Backoff, at: Instant, now: Instant): boolean =>
   lastAt < at && at <= now;
 

@@ -89,7 +89,10 @@ const serves = ({ members }: Situation, listed: ClusterMember): boolean => {
   return own === undefined || (own.member.everHealthy && !own.proving);
 };
 
-/** It will never be proved, and cannot go before a silent member is replaced: that one's end costs no vote, and does not wait for it. */
+/**
+ * A failed member that still votes counts when an unreachable one is to go. Otherwise each would wait for the other, though the
+ * end of the unreachable one costs no vote.
+ */
 const votesThoughFailed = ({ members }: Situation, listed: ClusterMember): boolean =>
   listed.reachable &&
   members.some(

@@ -71,7 +71,7 @@ const memberTime = ({ now, spec, roll }: Situation, entry: Classified): Instant 
         return hookLook([hookEnd(entry.member.serviceWait, entry.member.serviceAnswer)], now);
       // The rollout's health checks look after it.
       if (entry.proving) return entry.graceEndsAt;
-      return Math.min(now + bootLook(now - entry.member.launchedAt, entry.member.drawn), entry.graceEndsAt);
+      return Math.min(now + bootLook(entry.member, now), entry.graceEndsAt);
     case 'absent':
       return absentTime(entry.member, now);
     case 'unhealthy':
@@ -132,8 +132,8 @@ const absentTime = (member: InstanceRecord, now: Instant): Instant => {
  * New instances are asked often at first, then ever less often: after half their age, from 2 to 30 s. One that was warm was kept so that it serves
  * soon: a tenth.
  */
-const bootLook = (age: number, drawn?: true): number =>
-  Math.round(Math.max(SHORTEST_LOOK_MS, Math.min(LONGEST_BOOT_LOOK_MS, age / (drawn ? 10 : 2))));
+const bootLook = ({ launchedAt, drawn, drawnAt = launchedAt }: InstanceRecord, now: Instant): number =>
+  Math.round(Math.max(SHORTEST_LOOK_MS, Math.min(LONGEST_BOOT_LOOK_MS, (now - drawnAt) / (drawn ? 10 : 2))));
 
 /** Nothing is sent under a freeze, and what EC2 refuses stays refused for a while. */
 const orderTimes = ({ group, members, now }: Situation): readonly Instant[] => {

@@ -5,7 +5,7 @@
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
 Config=/run/holdfast-kubernetes
-# There once kubeadm has made this machine a node.
+# This file exists once kubeadm has made this machine a node.
 Entered=$Done-entered
 trap 'rm -f "$Config"' EXIT
 

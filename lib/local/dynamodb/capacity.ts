@@ -15,7 +15,7 @@ function valueSize(value: unknown): number {
   return 1;
 }
 
-/** Of what the table holds, which is frozen through and through. */
+/** Sizes of stored items, which are deeply frozen and so never change. */
 const sizes = new WeakMap<Fields, number>();
 
 /** Bytes of an item: attribute names and values. */

@@ -77,6 +77,15 @@ export const adoption = () =>
       },
     );
 
+    scenario('it counts the members when it says how many to declare', async (world) => {
+      await world.commit(cattle('legacy', 2));
+      await world.settle('legacy');
+      infrakit(world, 'legacy', 1);
+      await expect(world.commit(cattle('legacy', 2))).rejects.toThrow(
+        /beside 2 members.* declare at least 3 /,
+      );
+    });
+
     scenario('it refuses more ownerless instances than are declared, and touches none', async (world) => {
       const old = infrakit(world, 'legacy', 4);
       await expect(world.commit(cattle('legacy', 3))).rejects.toThrow(

@@ -1,0 +1,30 @@
+import { describe, expect, it } from 'vitest';
+import { isOutdated } from '../../lib/core/classify.js';
+import { orderId } from '../../lib/core/ids.js';
+import type { StartOrder } from '../../lib/core/order.js';
+import { drawn } from '../../lib/core/warm.js';
+import { booting, HOUR, MINUTE, NOON, plan, SECOND, V1 } from '../support/planner-samples.js';
+
+describe('a warm member whose start has waited for an hour', () => {
+  const waiting = booting('i-1', 2 * HOUR, { state: 'stopped', warm: 'ready' });
+  const order: StartOrder = {
+    kind: 'start',
+    id: orderId('o-1'),
+    instance: waiting.id,
+    at: NOON - HOUR,
+    reason: 'needed',
+  };
+
+  it('is not given up, and not asked about more often than its order', () => {
+    expect(plan({ size: 1 }, [waiting], { orders: [order] })).toMatchObject({
+      actions: [],
+      lookAgainAt: NOON + 5 * SECOND,
+    });
+  });
+
+  it('is replaced by a restart that came meanwhile', () => {
+    const started = drawn({ ...waiting, configHash: V1 }, order, NOON);
+    expect(isOutdated(started, { configHash: V1 })).toBe(false);
+    expect(isOutdated(started, { configHash: V1, restartBefore: NOON - MINUTE })).toBe(true);
+  });
+});
