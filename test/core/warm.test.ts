@@ -22,6 +22,14 @@ describe('a warm member whose start has waited for an hour', () => {
     });
   });
 
+  it('is missing, so that the alarm on divergence fires; within the grace it was not', () => {
+    expect(plan({ size: 1 }, [waiting], { orders: [order] })).toMatchObject({
+      divergence: 1,
+      counts: { missing: 1 },
+    });
+    expect(plan({ size: 1 }, [waiting], { orders: [{ ...order, at: NOON - SECOND }] }).divergence).toBe(0);
+  });
+
   it('is replaced by a restart that came meanwhile', () => {
     const started = drawn({ ...waiting, configHash: V1 }, order, NOON);
     expect(isOutdated(started, { configHash: V1 })).toBe(false);

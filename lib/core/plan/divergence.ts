@@ -65,8 +65,16 @@ const placesOf = (situation: Situation, placed: readonly Classified[]): number =
 const filledPlaces = (situation: Situation, placed: readonly Classified[]): number => {
   const patience = situation.spec.repair.graceSeconds * 1000;
   const fresh = launchOrders(situation).filter((order) => situation.now - order.at < patience);
+  // A warm member counts as booting from its start order on.
+  const unstarted = placed.filter(
+    ({ bucket, member: { state, drawnAt } }) =>
+      bucket === 'booting' &&
+      state === 'pending' &&
+      drawnAt !== undefined &&
+      situation.now - drawnAt >= patience,
+  );
   if (situation.spec.allocation.kind === 'size')
-    return placed.length + fresh.reduce((sum, order) => sum + order.count, 0);
+    return placed.length - unstarted.length + fresh.reduce((sum, order) => sum + order.count, 0);
   return new Set([...placed.map((entry) => entry.member.logicalId), ...fresh.map((order) => order.slot)])
     .size;
 };
