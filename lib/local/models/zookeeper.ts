@@ -129,6 +129,10 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
     return { disk, ensemble, serves, mode: modeOf(ensemble, disk.name, votes) };
   };
 
+  /** How a server answers another that asks it. */
+  const seenAs = (ensemble: Ensemble, { instance, name, votes }: Member) =>
+    site.isReachable(instance) && !world.diskOf(instance)?.stopped ? modeOf(ensemble, name, votes) : 'none';
+
   const look: AnswerDocument = (machine, { Path }) => {
     const server = serverOn(machine, Path);
     if (server === undefined) return refused(CANNOT_SAY, 'not set up as a member of this ensemble yet');
@@ -139,7 +143,8 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
       `self ${disk.name}`,
       ...(serves
         ? ensemble.members.map(
-            (it) => `server ${it.name} ${it.address} ${it.votes ? 'participant' : 'observer'}`,
+            (it) =>
+              `server ${it.name} ${it.address} ${it.votes ? 'participant' : 'observer'} ${seenAs(ensemble, it)}`,
           )
         : []),
     ]);

@@ -27,12 +27,14 @@ describe('the model of a ZooKeeper ensemble', () => {
     expect(names(site)).toEqual(['1', '2', '3']);
     const told = await look(site, ids[2]);
     expect(told.lines.slice(1, 2)).toEqual(['self 3']);
-    expect(told.lines.filter((line) => line.startsWith('server')).sort()).toEqual(
-      ADDRESSES.map((address, index) => `server ${index + 1} ${address} participant`),
-    );
     expect(told.lines.at(-1)).toBe('end 5');
-    const modes = [];
+    const modes: (string | undefined)[] = [];
     for (const id of ids) modes.push((await look(site, id)).lines[0]);
+    expect(told.lines.filter((line) => line.startsWith('server')).sort()).toEqual(
+      ADDRESSES.map((address, index) =>
+        modes[index]?.replace('mode', `server ${index + 1} ${address} participant`),
+      ),
+    );
     expect(modes.sort()).toEqual(['mode follower', 'mode follower', 'mode leader']);
   });
 
@@ -119,7 +121,7 @@ describe('the model of a ZooKeeper ensemble', () => {
     expect((await look(site, ids[2])).lines).toEqual([
       'mode leader',
       'self 3',
-      `server 3 ${ADDRESSES[2]} participant`,
+      `server 3 ${ADDRESSES[2]} participant leader`,
       'end 3',
     ]);
   });
