@@ -11,6 +11,8 @@ import type { SimulatedWorld } from './world.js';
 /** Does one thing of a story. What is impossible at that moment is noted and left. */
 export const act = (world: SimulatedWorld, action: Action): void => {
   world.note(`> ${JSON.stringify(action)}`);
+  // What this ends may have begun since the last look.
+  world.truth.look();
   try {
     perform(world, action);
   } catch (error) {
@@ -49,6 +51,9 @@ const perform = (world: SimulatedWorld, action: Action): void => {
     }
     case 'fill-queue':
       fillQueue(cloud.sqs, queueOf(action.plane, action.group), action.messages);
+      return;
+    case 'publish-image':
+      publishImage(world, action);
       return;
     case 'fault':
       world.faults.add(action.rule);
@@ -94,6 +99,26 @@ const harmVolume = (
   if (how === 'take-volume') ec2.others.detachVolume(volume.id);
   else if (how === 'lose-volume') ec2.others.deleteVolume(volume.id);
   else ec2.others.writeVolume(volume.id, 'zeros');
+};
+
+const DAY_MS = 86_400_000;
+
+/** The newest image is what the alias stands for. To spare the story a day, the last look-up is dated back. */
+const publishImage = (
+  { clock, cloud, planes }: SimulatedWorld,
+  { plane, group }: Extract<Mishap, { do: 'publish-image' }>,
+): void => {
+  cloud.ec2.changeWorld((known) => {
+    const copies = known.images
+      .filter(({ id }) => id === 'ami-0abc')
+      .map((image) => ({ ...image, id: `ami-0f${known.images.length}` }));
+    return { ...known, images: [...known.images, ...copies] };
+  });
+  const { table } = planes[plane];
+  const record = table.groups.get(group);
+  if (record?.lookedUp === undefined) throw new Error(`nothing was looked up for group "${group}"`);
+  const lookedUp = { ...record.lookedUp, at: clock.now() - DAY_MS };
+  table.groups.set(group, { ...record, lookedUp, lookAgainAt: clock.now() });
 };
 
 const chosen = (

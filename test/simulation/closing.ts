@@ -53,6 +53,18 @@ export const close = async (world: SimulatedWorld): Promise<void> => {
     }
   }
   await checkEvents(world);
+  checkJoined(world);
+};
+
+/** Whatever became of a group that joined a cluster, it founded no other, and that one still decides. */
+const checkJoined = ({ story, models, truth, planes, blame }: SimulatedWorld): void => {
+  const hasJoined = story.steps.some(
+    (step) =>
+      step.do === 'commit' && truth.members(planes[step.plane].stack, step.wanted.joins ?? '').length > 0,
+  );
+  const clusters = models?.clusters() ?? [];
+  if (hasJoined && (clusters.length !== 1 || !clusters[0]?.decides))
+    blame('quorum', `after a Join: ${JSON.stringify(clusters)}`);
 };
 
 /** Whoever stopped an instance starts it again: nothing else ends that. */

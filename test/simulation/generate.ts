@@ -7,8 +7,10 @@ import { evacuationsIn } from './generate-evacuation.js';
 import { faultsOf } from './generate-faults.js';
 import { hooksIn } from './generate-hooks.js';
 import { interfacesIn } from './generate-interfaces.js';
+import { joinStory } from './generate-join.js';
 import { hasKept, keptIn } from './generate-kept.js';
 import { lifetimeStory } from './generate-lifetime.js';
+import { refreshIn } from './generate-refresh.js';
 import { episodesOf } from './generate-reports.js';
 import { scalingIn } from './generate-scaling.js';
 import { spotIn } from './generate-spot.js';
@@ -29,7 +31,7 @@ const MINUTE_MS = 60_000;
 const MOST_BETWEEN_MS = 2_000;
 
 /** The story of a seed: who is there, what they want, and what goes wrong, all of it decided beforehand. */
-export const storyOf = (seed: number): Story => lifetimeStory(seed) ?? shortStory(seed);
+export const storyOf = (seed: number): Story => lifetimeStory(seed) ?? joinStory(seed) ?? shortStory(seed);
 
 const shortStory = (seed: number): Story => {
   const luck = dice(seededRandom(seed * 7919 + 13));
@@ -71,6 +73,7 @@ const shortStory = (seed: number): Story => {
     ...evacuationsIn(seed, lengthMs),
     ...warmIn(seed, lengthMs),
     ...hooksIn(seed, lengthMs),
+    ...refreshIn(seed, lengthMs),
   );
   const all = scalingIn(seed, steps, lengthMs);
   const rules = all.flatMap((step) => (step.do === 'fault' ? [step.rule] : []));

@@ -43,6 +43,11 @@ export const requestOf = (command: Exclude<Command, Upload>, instance: () => str
       return { method: 'Group.Unwatch', params: { ID: command.group } };
     case 'watch':
       return { method: 'Group.Watch', params: { ID: command.group, Confirm: true } };
+    case 'retire':
+      return {
+        method: 'Flavor.Retire',
+        params: { ID: command.group, Address: command.address, Confirm: command.group },
+      };
     case 'override':
       return { method: 'Group.OverrideBreaker', params: { ID: command.group, For: '10m' } };
     case 'set-aside': {

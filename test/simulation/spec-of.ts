@@ -5,6 +5,8 @@ import type { PlaneName, Wanted } from './story.js';
 /** The last number of the first pet's address: the planes' pets live in one subnet, beyond what EC2 gives to others. */
 const FIRST_ADDRESS: Readonly<Record<PlaneName, number>> = { one: 100, two: 160 };
 
+const ALIAS = 'resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64';
+
 const FLAVORS: Readonly<Record<Wanted['kind'], string>> = {
   cattle: 'vanilla',
   spread: 'vanilla',
@@ -19,9 +21,11 @@ const FLAVORS: Readonly<Record<Wanted['kind'], string>> = {
 /** Where members of clusters have their data. */
 const MOUNTS: Partial<Record<Wanted['kind'], string>> = { etcd: '/var/lib/etcd', mysql: '/var/lib/mysql' };
 
-const flavorOf = (group: string, { kind, disk }: Wanted): Record<string, Json> => {
-  if (kind === 'swarm' || kind === 'etcd' || kind === 'mysql') return { Cluster: group };
-  return kind === 'zookeeper' && disk ? { DataDir: '/data/zookeeper' } : {};
+const flavorOf = (plane: PlaneName, group: string, { kind, disk, joins }: Wanted): Record<string, Json> => {
+  const join: Record<string, Json> = joins === undefined ? {} : { Join: [...placesOf(plane, joins, 3)] };
+  if (kind === 'mysql') return { Cluster: group, GaleraName: joins ?? group, ...join };
+  if (kind === 'swarm' || kind === 'etcd') return { Cluster: group, ...join };
+  return kind === 'zookeeper' && disk ? { DataDir: '/data/zookeeper' } : join;
 };
 
 /** Groups of these kinds form a quorum. */
@@ -53,9 +57,9 @@ const ownOf = (slots: readonly string[], numbers: readonly number[]): Record<str
 /** The document that a user would have written. */
 export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDocument => {
   const { kind, size, version, bad, spot, spotShare, updating, repair, scaling, disk, warm, hooks } = wanted;
-  const { interfaces, ages, encryption } = wanted;
+  const { interfaces, ages, encryption, refreshes } = wanted;
   const run: Record<string, Json> = {
-    ImageId: bad ? 'ami-0bad' : 'ami-0abc',
+    ImageId: bad ? 'ami-0bad' : refreshes ? ALIAS : 'ami-0abc',
     InstanceType: ['t3.small', 't3.medium', 't3.large', 't3.micro'][version % 4] ?? 't3.small',
     ...(kind === 'spread' || disk || interfaces ? {} : { SubnetId: 'subnet-1' }),
     ...(spot ? { InstanceMarketOptions: { MarketType: 'spot' } } : {}),
@@ -81,13 +85,14 @@ export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDoc
           Tags: { Version: String(version) },
         },
       },
-      Flavor: { Plugin: FLAVORS[kind], Properties: flavorOf(group, wanted) },
+      Flavor: { Plugin: FLAVORS[kind], Properties: flavorOf(plane, group, wanted) },
       ...(updating === undefined ? {} : { Updating: updating }),
       ...(repair === undefined ? {} : { Repair: repair }),
       ...(scaling === undefined ? {} : { Scaling: scaling }),
       ...(spotShare === undefined ? {} : { Spot: spotShare }),
       ...(warm === undefined ? {} : { Warm: warm }),
       ...(encryption === undefined ? {} : { Encryption: encryption }),
+      ...(refreshes ? { Refresh: '1d' } : {}),
       ...(ages ? { Lifetime: '1d' } : {}),
       ...(hooks === undefined ? {} : { Hooks: hooks }),
     },

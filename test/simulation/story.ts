@@ -13,6 +13,10 @@ export interface Wanted {
   readonly bad?: true;
   /** Its `Lifetime` is a day. */
   readonly ages?: true;
+  /** Its image is named by an alias, which a `Refresh` looks up each day. */
+  readonly refreshes?: true;
+  /** The group whose cluster it joins. */
+  readonly joins?: string;
   readonly spot?: true;
   /** Its `Spot`: in part, and by the group itself. */
   readonly spotShare?: { readonly [key: string]: Json };
@@ -69,6 +73,7 @@ export type Command =
         | 'watch'
         | 'override';
     })
+  | (OfGroup & { readonly do: 'retire'; readonly address: string })
   | (OfInstance & { readonly do: 'replace' | 'shrink' })
   | (OfInstance & { readonly do: 'set-aside'; readonly as: AsideAs; readonly for: string })
   | (OfInstance & { readonly do: 'take-back'; readonly as: AsideAs })
@@ -100,6 +105,8 @@ export type Mishap =
   | (OfGroup & { readonly do: 'hold-address'; readonly ms: number })
   /** So many messages are in the queue that the group works off. */
   | (OfGroup & { readonly do: 'fill-queue'; readonly messages: number })
+  /** The alias stands for a new image, and the group's `Refresh` is due. */
+  | (OfGroup & { readonly do: 'publish-image' })
   | { readonly do: 'fault'; readonly rule: FaultRule }
   /** The next call of a function waits so long, its process frozen; `before`: the next of this method of its store. */
   | { readonly do: 'freeze-process'; readonly ms: number; readonly before?: string };

@@ -107,6 +107,8 @@ export class Truth {
 
   /** A pass has called it healthy. */
   calledHealthy(id: string): void {
+    const sight = this.#cloud.ec2.instance(id);
+    if (sight !== undefined) this.#note(sight);
     for (const volume of this.#disksOf(id)) this.servedWith.add(volume);
   }
 
