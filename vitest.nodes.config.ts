@@ -6,12 +6,12 @@ import { SETUP_FILES, TEST_ENVIRONMENT } from './test/support/offline.js';
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification) =>
-      Number(!/\/(?:kept-|mysql|zookeeper)[^/]*$/.test(moduleId));
+      Number(!/\/(?:kept-|swarm|mysql|zookeeper)[^/]*$/.test(moduleId));
     return (await super.sort(files)).sort((one, other) => rank(one) - rank(other));
   }
 }
 
-/** Suites on real nodes: Linux and root. Each mostly waits for its nodes, so five share two cores. */
+/** Suites on real nodes: Linux and root. Each often waits for its nodes, so four share two cores. */
 export default defineConfig(({ mode }) => ({
   test: {
     include: [mode === 'migrations' ? 'test/nodes/migrations/*.test.ts' : 'test/nodes/*.test.ts'],
@@ -22,6 +22,8 @@ export default defineConfig(({ mode }) => ({
     sequence: { sequencer: LongestFirst },
     testTimeout: 1_200_000,
     hookTimeout: 1_200_000,
-    maxWorkers: 5,
+    maxWorkers: 4,
+    // A worker loads CDK and synthesizes the template once.
+    isolate: false,
   },
 }));

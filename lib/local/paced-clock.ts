@@ -7,6 +7,8 @@ export interface PacedClock extends RealClock {
   readonly speed: number;
   /** Everything that waits for a time, timers and sleeps, follows at once. */
   setSpeed(speed: number): void;
+  /** Moves ahead at once. */
+  skip(milliseconds: number): void;
 }
 
 export interface Pacing {
@@ -63,19 +65,22 @@ export function pacedClock({ onError, startAt = Date.now() }: Pacing): PacedCloc
     };
   };
 
+  const goOn = (at: Instant, wanted: number): void => {
+    since = { real: Date.now(), at };
+    speed = wanted;
+    for (const one of waiting) {
+      one.disarm();
+      one.arm();
+    }
+  };
+
   return {
     now,
     get speed() {
       return speed;
     },
-    setSpeed: (wanted) => {
-      since = { real: Date.now(), at: now() };
-      speed = wanted;
-      for (const one of waiting) {
-        one.disarm();
-        one.arm();
-      }
-    },
+    setSpeed: (wanted) => goOn(now(), wanted),
+    skip: (milliseconds) => goOn(now() + milliseconds, speed),
     sleep: (milliseconds) =>
       new Promise((resolve) => {
         later(now() + milliseconds, resolve, true);

@@ -40,6 +40,14 @@ describe('a paced clock', () => {
     expect(told).toEqual(['timer at 10000', 'slept at 20000']);
   });
 
+  it('skips ahead, and runs the timers that are due by then', async () => {
+    const told: number[] = [];
+    for (const ms of [5_000, 9_000]) clock.at(START + ms, () => void told.push(passed()));
+    clock.skip(8_000);
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(told).toEqual([8_000, 9_000]);
+  });
+
   it('stands still, and goes on where it stood', async () => {
     const told: number[] = [];
     clock.at(START + 5_000, () => void told.push(passed()));

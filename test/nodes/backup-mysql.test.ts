@@ -41,7 +41,7 @@ describeOnNodes('the backups of a Galera cluster', () => {
       '10.0.1.32',
       "insert into t.words values (1, 'last'); create user app@'%'; grant select on t.* to app@'%'",
     );
-    const now = new Date().toISOString();
+    const now = new Date(world.now()).toISOString();
     await world.until('a backup', async () => ((await newest())?.At ?? '') > now, 200);
     const From = (await newest())?.URL ?? '';
     await expect(world.api('Flavor.Restore', { ID: 'db', From, Confirm: 'db' })).rejects.toThrow(

@@ -46,7 +46,7 @@ describeOnNodes('the backups of a ZooKeeper ensemble', () => {
     await world.settle('zk', 200);
     await fetchCertificate(world, client, 'zk');
     await ask('create /last words');
-    const now = new Date().toISOString();
+    const now = new Date(world.now()).toISOString();
     await world.until('a backup', async () => ((await newest())?.At ?? '') > now, 150);
     const From = (await newest())?.URL ?? '';
     await expect(world.api('Flavor.Restore', { ID: 'zk', From, Confirm: 'zk' })).rejects.toThrow(
@@ -57,11 +57,11 @@ describeOnNodes('the backups of a ZooKeeper ensemble', () => {
   it('bring back everything into an empty ensemble, and all its members follow', async () => {
     const From = (await newest())?.URL ?? '';
     await ask('delete /last');
-    const from = Date.now();
+    const from = world.now();
     await world.insist('Flavor.Restore', { ID: 'zk', From, Confirm: 'zk' }, 100);
     await world.until('the data', async () => (await ask('get /last')).includes('words'), 60);
     await world.settle('zk', 300);
-    seen.push(`restored, three members: ${((Date.now() - from) / 1000).toFixed(1)} s`);
+    seen.push(`restored, three members: ${((world.now() - from) / 1000).toFixed(1)} s`);
     expect(await ask('get /last')).toContain('words');
     expect([world.problems, world.denials]).toEqual([[], []]);
   });

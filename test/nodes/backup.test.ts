@@ -38,7 +38,7 @@ describeOnNodes('the backups of an etcd cluster', () => {
   };
   /** One that began after now, so that it holds all that is written. */
   const nextBackup = async () => {
-    const now = new Date().toISOString();
+    const now = new Date(world.now()).toISOString();
     await world.until('a backup', async () => ((await newest())?.At ?? '') > now, 150);
     return (await newest())?.URL ?? '';
   };
@@ -79,23 +79,31 @@ describeOnNodes('the backups of an etcd cluster', () => {
     const From = (await newest())?.URL ?? '';
     for (const { id } of world.members('kv')) world.terminate(id);
     await world.until('it is seen', async () => (await world.view('kv')).QuorumLost !== undefined, 200);
-    const from = Date.now();
+    const from = world.now();
     await world.insist('Flavor.Restore', { ID: 'kv', From, Confirm: 'kv' }, 100);
-    note('restored, one voter', (Date.now() - from) / 1000);
+    note('restored, one voter', (world.now() - from) / 1000);
     expect(await ask('get last --print-value-only')).toBe('words');
     await world.settle('kv', 280);
-    note('restored, three voters', (Date.now() - from) / 1000);
+    note('restored, three voters', (world.now() - from) / 1000);
     expect(await ask('get first --print-value-only')).toBe('one');
   });
 
   it('go into a new cluster that is empty, and all its members follow', async () => {
     const From = (await newest())?.URL ?? '';
     await ask('del "" --prefix');
-    const from = Date.now();
+    const from = world.now();
     await world.insist('Flavor.Restore', { ID: 'kv', From, Confirm: 'kv' }, 100);
     expect(await ask('get last --print-value-only')).toBe('words');
+    for (const address of ADDRESSES) {
+      const read = `${etcdctlAt([address])} --command-timeout=5s get last --print-value-only`;
+      await world.until(
+        `${address} follows`,
+        async () => (await world.exec(client, read)).stdout === 'words\n',
+        280,
+      );
+    }
     await world.settle('kv', 280);
-    note('restored into an empty cluster of three, three voters', (Date.now() - from) / 1000);
+    note('restored into an empty cluster of three, three voters', (world.now() - from) / 1000);
     expect(await ask('get last --print-value-only')).toBe('words');
   });
 

@@ -95,11 +95,11 @@ describeOnNodes('an image on containerd', () => {
     const [doomed] = world.members('web');
     const id = doomed?.id ?? '';
     await world.exec(id, 'ctr -n holdfast task kill -s SIGKILL task');
-    const from = Date.now();
+    const from = world.now();
     await world.until('the instance gone', () => !world.members('web').some((it) => it.id === id), 60);
-    const gone = (Date.now() - from) / 1000;
+    const gone = (world.now() - from) / 1000;
     await world.settle('web', 60);
-    const whole = (Date.now() - from) / 1000;
+    const whole = (world.now() - from) / 1000;
     process.stderr.write(`containerd: task killed, destroyed after ${gone} s, whole after ${whole} s\n`);
     const told = (await world.events('web')).map(({ reason }) => reason).join('\n');
     expect(told).toContain('its task has ended');

@@ -128,8 +128,8 @@ describeOnNodes('etcd', () => {
     const leader = await leaderId();
     const address = world.members('kv').find(({ id }) => id === leader)?.privateIp ?? '';
     await world.kill(leader);
-    const from = Date.now();
-    const since = () => (Date.now() - from) / 1000;
+    const from = world.now();
+    const since = () => (world.now() - from) / 1000;
     await world.until('it is seen', async () => (await leaderId()) !== leader, 60);
     note('dead leader seen', since());
     await world.until('another machine', () => !['', leader].includes(idAt(address)), 150);
@@ -169,10 +169,10 @@ describeOnNodes('etcd', () => {
       ...world.members('kv').filter(({ id }) => id === leader),
     ].map(({ id }) => id);
     if (first === undefined || second === undefined || survivor === undefined) throw new Error('no members');
-    const from = Date.now();
+    const from = world.now();
     await Promise.all([world.kill(first), world.kill(second)]);
     await world.until('it is told', async () => (await told('cluster.quorum-lost')).length > 0, 100);
-    note('lost quorum seen', (Date.now() - from) / 1000);
+    note('lost quorum seen', (world.now() - from) / 1000);
     await world.api('Group.ReplaceInstances', { ID: 'kv', Instances: [survivor], Confirm: true });
     await world.sweep();
     await world.sweep();
@@ -180,12 +180,12 @@ describeOnNodes('etcd', () => {
       ({ event, instance }) => instance === survivor && /draining|destroyed/.test(event),
     );
     expect(ending).toEqual([]);
-    const recovering = Date.now();
+    const recovering = world.now();
     await world.recover('kv', survivor);
-    note('recovered, one voter', (Date.now() - recovering) / 1000);
+    note('recovered, one voter', (world.now() - recovering) / 1000);
     expect(await outside(`${ETCDCTL} get last --print-value-only`)).toBe('words');
     await world.settle('kv', 280);
-    note('recovered, three voters', (Date.now() - recovering) / 1000);
+    note('recovered, three voters', (world.now() - recovering) / 1000);
     await expectOneCluster();
     expect(await ask('get last --print-value-only')).toBe('words');
   });

@@ -88,12 +88,12 @@ describeOnNodes('a MariaDB Galera cluster', () => {
       losingNothing(async () => {
         const [, victim = ''] = ADDRESSES;
         const dead = idAt(victim);
-        const from = Date.now();
+        const from = world.now();
         await world.kill(dead);
         await world.until('another member', () => ![dead, ''].includes(idAt(victim)), 240);
-        say(`replacement launched ${(Date.now() - from) / 1000} s after the kill`);
+        say(`replacement launched ${(world.now() - from) / 1000} s after the kill`);
         await world.settle('db', 240);
-        say(`whole ${(Date.now() - from) / 1000} s after the kill`);
+        say(`whole ${(world.now() - from) / 1000} s after the kill`);
       }),
     500_000,
   );

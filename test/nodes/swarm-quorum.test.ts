@@ -103,7 +103,7 @@ describeOnNodes('a swarm on real nodes', () => {
       Confirm: true,
     });
     const told = new Set([Plan]);
-    const from = Date.now();
+    const from = world.now();
     const isReplaced = async () => {
       expect(await isDecided(world)).toBe(true);
       for (const reason of (await world.view('managers')).Reasons) told.add(reason);
@@ -111,7 +111,7 @@ describeOnNodes('a swarm on real nodes', () => {
     };
     await world.until('both are replaced', isReplaced, 300);
     await world.settle('managers', 120);
-    took('two of three managers are replaced', (Date.now() - from) / 1000);
+    took('two of three managers are replaced', (world.now() - from) / 1000);
     expect([...told].join('\n')).toMatch(
       /one member of a quorum at a time|fewer than (?:the majority of )?2/,
     );
@@ -120,7 +120,7 @@ describeOnNodes('a swarm on real nodes', () => {
   it('is known to be lost when two of three managers die, is left alone, and recovers from the third', async () => {
     const leader = await leaderOf(world);
     const [survivor = '', ...dead] = [...ids('managers')].sort((id) => (id === leader ? 1 : -1));
-    const from = Date.now();
+    const from = world.now();
     await Promise.all(dead.map((id) => world.kill(id)));
     const lost = async () =>
       (await world.api('Flavor.Healthy', { ID: 'managers' })).Cluster?.Quorum === 'lost';
@@ -137,7 +137,7 @@ describeOnNodes('a swarm on real nodes', () => {
     await world.recover('managers', survivor);
     await world.until('the dead are replaced', () => !ids('managers').some((id) => dead.includes(id)), 240);
     await world.settle('managers', 200);
-    took('two dead of three managers, recovered and replaced', (Date.now() - from) / 1000);
+    took('two dead of three managers, recovered and replaced', (world.now() - from) / 1000);
     expect(ids('managers')).toContain(survivor);
     await world.settle('workers', 60);
     expect((await list(world)).map(({ instance }) => instance).sort()).toEqual(

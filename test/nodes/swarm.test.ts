@@ -43,22 +43,22 @@ describeOnNodes('a swarm on real nodes', () => {
 
   /** Kills a member; returns when it was noticed and when all was well again. */
   const killed = async (group: string, id: string) => {
-    const from = Date.now();
+    const from = world.now();
     await world.kill(id);
     const noticed = async () =>
       (await world.events(group)).some((it) => it.instance === id && it.event === 'instance.unhealthy');
     took(`${group}: dead node noticed`, await world.until(`${id} is noticed`, noticed, 90));
     await world.until(`${id} is replaced`, () => !ids(group).includes(id), 120);
     await settle();
-    took(`${group}: dead node replaced`, (Date.now() - from) / 1000);
+    took(`${group}: dead node replaced`, (world.now() - from) / 1000);
   };
 
   it('forms of three managers and two workers', async () => {
-    const from = Date.now();
+    const from = world.now();
     await world.commit(managers(3));
     await world.commit(workers(2));
     await settle();
-    took('3 managers and 2 workers join', (Date.now() - from) / 1000);
+    took('3 managers and 2 workers join', (world.now() - from) / 1000);
     await expectNoGhost();
     const votes = (await list(world)).filter(({ standing }) => standing !== '-');
     expect(votes.map(({ instance }) => instance).sort()).toEqual([...ids('managers')].sort());
@@ -110,7 +110,7 @@ describeOnNodes('a swarm on real nodes', () => {
     );
     await settle();
     const seconds = (Date.now() - from) / 1000;
-    took('roll of 3 managers', seconds);
+    took('roll of 3 managers, without skipped waits', seconds);
     clearInterval(sampling);
 
     const taken = await Promise.all(samples);

@@ -102,13 +102,13 @@ describeOnNodes('a ZooKeeper ensemble on real nodes', () => {
   it('gets back a leader whose machine dies, with its id and no ghost', async () => {
     const dead = await leader();
     await world.kill(dead.id);
-    const from = Date.now();
+    const from = world.now();
     const isNoticed = async () =>
       (await world.events('zk')).some((it) => it.instance === dead.id && it.event === 'instance.unhealthy');
     took('a dead leader is noticed', await world.until('the dead leader is noticed', isNoticed, 60));
     await world.until('a new machine', () => members().every(({ id }) => id !== dead.id), 150);
     await world.settle('zk', 150);
-    took('a dead leader is replaced', (Date.now() - from) / 1000);
+    took('a dead leader is replaced', (world.now() - from) / 1000);
     expect(
       members()
         .map(({ address }) => address)
@@ -188,16 +188,16 @@ describeOnNodes('a ZooKeeper ensemble on real nodes', () => {
     const isLost = async () => (await world.api('Flavor.Healthy', { ID: 'zk' })).Cluster?.Quorum === 'lost';
     took('a lost quorum is noticed', await world.until('quorum is lost', isLost, 60));
 
-    const from = Date.now();
+    const from = world.now();
     await world.recover('zk', survivor?.id ?? '');
-    took('the survivor serves alone', (Date.now() - from) / 1000);
+    took('the survivor serves alone', (world.now() - from) / 1000);
     await world.until(
       'new machines',
       () => members().every(({ id }) => dying.every((it) => it.id !== id)),
       240,
     );
     await world.settle('zk', 150);
-    took('a lost quorum is whole again', (Date.now() - from) / 1000);
+    took('a lost quorum is whole again', (world.now() - from) / 1000);
     expect(await ids()).toEqual({ '10.0.1.21': '2', '10.0.1.22': '3', '10.0.1.23': '4' });
     expect(await cli(survivor?.id ?? '', ['ls /written'])).toContain('[1, ');
   });

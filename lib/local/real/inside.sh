@@ -5,8 +5,8 @@ read -r pid _ </proc/self/stat
 hostname "$host"
 
 # Of the host, an instance sees what packages install, and what it wrote itself.
-mkdir -p "$disk"/{upper,work,root,data}
-hide() { [ -e "$disk/upper$1" ] || { mkdir -p "$disk/upper${1%/*}"; mknod "$disk/upper$1" c 0 0; }; }
+mkdir -p "$disk"/{upper/{etc,usr,var},work,root,data}
+hide() { [ -e "$disk/upper$1" ] || mknod "$disk/upper$1" c 0 0; }
 for path in /* /.[!.]*; do
   case $path in /bin | /etc | /lib* | /sbin | /usr | /var) ;; *) hide "$path" ;; esac
 done
@@ -22,8 +22,8 @@ chmod 1777 tmp var/tmp
 echo "$host" >etc/hostname
 printf '127.0.0.1 localhost\n%s %s\n' "$(hostname -I | tr -d ' ')" "$host" >etc/hosts
 
-for path in /var/log/*/; do
-  install -d -m "$(stat -c %a "$path")" -o "$(stat -c %u "$path")" -g "$(stat -c %g "$path")" ".$path"
+find /var/log -mindepth 1 -maxdepth 1 -type d -printf '%m %U %G %p\n' | while read -r mode user group path; do
+  install -d -m "$mode" -o "$user" -g "$group" ".$path"
 done
 
 # Where software keeps its state: empty, owned as its package left it, on the disk itself (an overlay lies on no overlay).

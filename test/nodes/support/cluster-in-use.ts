@@ -21,7 +21,7 @@ export type ClusterInUse = Awaited<ReturnType<typeof clusterInUse>>;
 /** A world with a client, for a group of this software. */
 export const clusterInUse = async (software: Software, title: string) => {
   // Nothing fails here that only a sweep would notice.
-  const world = await startRealWorld({ sweepMs: 15_000 });
+  const world = await startRealWorld({ sweepMs: 60_000 });
   const client = await launchClient(world, ID);
   const seen: string[] = [];
   let writers = 0;

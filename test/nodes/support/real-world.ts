@@ -10,9 +10,9 @@ import type {
 import { dynamoGroupStore } from '../../../lib/aws/dynamo-group-store.js';
 import type { GroupEvent } from '../../../lib/core/group-event.js';
 import { groupId } from '../../../lib/core/ids.js';
-import { realClock } from '../../../lib/local/clock.js';
 import type { InstanceSight } from '../../../lib/local/ec2/index.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
+import { pacedClock } from '../../../lib/local/paced-clock.js';
 import { type RealNodes, type RealNodesOptions, startRealNodes } from '../../../lib/local/real/real-nodes.js';
 import type { Ran } from '../../../lib/local/real/run-program.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
@@ -21,6 +21,7 @@ import { type DeployedPlane, deployTemplate } from '../../support/scenario-deplo
 import { planeTemplate } from '../../support/scenario-template.js';
 import { ApiError, type LogLine } from '../../support/world.js';
 import { nodeAuthoriser } from './node-profile.js';
+import { onlyWaits } from './only-waits.js';
 
 /** The name of the control plane, and so a part of the paths of clusters' parameters. */
 export const STACK = 'holdfast-a';
@@ -31,11 +32,11 @@ export interface RealWorldOptions
   readonly loseEvery?: number;
   /** Flavors in the place of our own. */
   readonly flavors?: FlavorRegistry;
-  /** From one sweep to the next: a minute on AWS. @default 8000 */
+  /** From one sweep to the next: a minute on AWS. @default 20000 */
   readonly sweepMs?: number;
 }
 
-/** The control plane over real nodes, on the real clock. */
+/** The control plane over real nodes, on a clock that skips ahead while the control plane only waits for it. */
 export interface RealWorld {
   readonly cloud: LocalCloud;
   readonly plane: DeployedPlane;
@@ -46,6 +47,8 @@ export interface RealWorld {
   readonly denials: readonly string[];
   /** What went wrong by itself. */
   readonly problems: readonly string[];
+  /** The time of the control plane, with all that was skipped. */
+  now(): number;
   /** @throws {ApiError} */
   api<M extends Method>(method: M, params: Params<M>): Promise<Result<M>>;
   commit(spec: SpecDocument, more?: { Confirm?: boolean }): Promise<Result<'Group.CommitGroup'>>;
@@ -84,7 +87,12 @@ const INSIST_MS = 1_000;
 const RECOVER_AGAIN_MS = 120_000;
 /** What is waited for takes as long as a laptop with two cores needs; a busy one may need a multiple. */
 const PATIENCE = 3;
-const SWEEP_MS = 8_000;
+/** A sweep starts some hundred programs on the nodes. */
+const SWEEP_MS = 20_000;
+/** What the clock skips at one look. */
+const SKIP_MS = 3_000;
+/** Between two sweeps, while the clock skips. */
+const SKIPPING_SWEEP_MS = 60_000;
 const MOST_WAITS = 25;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -97,7 +105,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   const logs: LogLine[] = [];
   const denials: string[] = [];
   const problems: string[] = [];
-  const clock = realClock((error) => void problems.push(textOf(error)));
+  const clock = pacedClock({ onError: (error) => void problems.push(textOf(error)) });
   const authoriseNode = nodeAuthoriser(STACK, (id) => cloud.ec2.instance(id)?.instanceProfile);
   const onError = ({ where, error }: { where: string; error: unknown }) =>
     void problems.push(`${where}: ${textOf(error)}`);
@@ -153,7 +161,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   const sweeping = (async () => {
     while (!stopped) {
       await sweep();
-      await pause(sweepMs);
+      await Promise.race([pause(sweepMs), clock.sleep(Math.max(sweepMs, SKIPPING_SWEEP_MS))]);
       // On a slow machine a minute of ours takes longer too, or questions pile up.
       for (let waits = 0; !stopped && waits < MOST_WAITS && nodes.running() > 0; waits++)
         await pause(LOOK_AGAIN_MS);
@@ -184,13 +192,14 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
           (state === 'pending' || state === 'running'),
       );
   const until: RealWorld['until'] = async (what, holds, seconds) => {
-    const from = Date.now();
+    const from = clock.now();
+    const end = Date.now() + PATIENCE * seconds * 1000;
     while (!(await holds())) {
-      if (Date.now() > from + PATIENCE * seconds * 1000)
-        throw new Error(`${what}: not within ${PATIENCE * seconds} s\n${await story()}`);
+      if (Date.now() > end) throw new Error(`${what}: not within ${PATIENCE * seconds} s\n${await story()}`);
+      if (await onlyWaits({ cloud, store, nodes })) clock.skip(SKIP_MS);
       await pause(LOOK_AGAIN_MS);
     }
-    return (Date.now() - from) / 1000;
+    return (clock.now() - from) / 1000;
   };
   const insist: RealWorld['insist'] = async (method, params, seconds) => {
     const until = Date.now() + PATIENCE * seconds * 1000;
@@ -249,6 +258,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     logs,
     denials,
     problems,
+    now: clock.now,
     api,
     commit: (Spec, more = {}) => api('Group.CommitGroup', { Spec, ...more }),
     view: (id) => api('Group.DescribeGroup', { ID: id }),
