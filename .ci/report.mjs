@@ -36,7 +36,7 @@ const failedFiles = (file) =>
 
 const filesOf = (folder, prefix) =>
   readdirSync(folder)
-    .filter((name) => name.startsWith(prefix) && !/\.(?:again|command)$/.test(name))
+    .filter((name) => name.startsWith(prefix) && !/\.(?:again|command|path)$/.test(name))
     .map((name) => join(folder, name));
 
 /** Colours would hide how a line begins. */

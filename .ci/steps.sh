@@ -82,6 +82,7 @@ tests() {
   if [ "$bad" -gt 0 ] && node .ci/report.mjs failed "$report" "$most" >"$report.again"; then
     printf 'AGAIN: %d failed, and are run once more at the end\n' "$bad"
     printf '%s\0' "$@" >"$report.command"
+    printf '%s' "$PATH" >"$report.path"
     bad=0
   fi
   [ "$bad" -eq 0 ] || printf 'FAILED: %s\n' "$*"
@@ -119,7 +120,7 @@ run_again() {
   mapfile -d '' command <"$1.command"
   mapfile -t files <"$1.again"
   heading "again, by themselves: ${command[*]} -- ${files[*]}"
-  vitest "${command[@]}" -- "${files[@]}"
+  PATH="$(<"$1.path")" vitest "${command[@]}" -- "${files[@]}"
   [ "$bad" -eq 0 ] || printf 'FAILED: %s\n' "${command[*]}"
   record $((SECONDS - from)) "$good" "$bad" "again: ${command[*]}"
 }
@@ -130,10 +131,11 @@ install_node() {
   micromamba create --yes --quiet --prefix "$work/node-$1" --channel conda-forge "nodejs=$1"
 }
 
-# use_node VERSION: what follows runs on that Node, if it was installed.
-use_node() {
-  PATH="$work/node-$1/bin:$PATH"
-  heading "from here on Node $(node --version)"
+# on_node VERSION COMMAND…: runs it on that Node, if it was installed.
+on_node() {
+  local -x PATH="$work/node-$1/bin:$PATH"
+  heading "on Node $(node --version)"
+  "${@:2}"
 }
 
 # Where new stories begin: elsewhere for each commit, and in the same place when a commit is checked again.
