@@ -14,7 +14,7 @@ answers() { timeout 3 bash -c "</dev/tcp/$1/6443" 2>/dev/null; }
 # is_first: whether this manager founds the cluster.
 is_first() {
   local first
-  first=$(known "$Path/first")
+  first=$(lookup "$Path/first")
   case $? in
     0) [ "$first" = "$Id" ] ;;
     3) create_parameter "$Path/first" "$Id" ;;
@@ -71,7 +71,7 @@ found() {
   fi
   for addon in $AddOns; do Moment=60 retry 120 kube apply -f "$addon" || return; done
   retry 60 renew "$key" && announce || return
-  create_parameter "$Path/cluster" "$(own_cluster)" || [ "$(known "$Path/cluster")" = "$(own_cluster)" ]
+  create_parameter "$Path/cluster" "$(own_cluster)" || [ "$(lookup "$Path/cluster")" = "$(own_cluster)" ]
 }
 
 announce() { retry 120 put_parameter "$Path/managers/$Id" "$Address"; }
@@ -84,7 +84,7 @@ join() {
     own=$(own_cluster) || [ ! -e "$Entered" ] || return 1
     [ "$own" != "$1" ] || { point "$Address" && announce; return; }
   fi
-  read -r token hash key < <(known "$Path/$Role-token")
+  read -r token hash key < <(lookup "$Path/$Role-token")
   [ -n "$hash" ] || { say "cannot read the $Role token"; return 1; }
   for address in $(parameters_under "$Path/managers" | cut -d ' ' -f 2 | shuf); do
     [ "$address" != "$Address" ] && answers "$address" || continue
@@ -103,7 +103,7 @@ join() {
 enter() {
   local until=$((SECONDS + 1200)) cluster
   while [ "$SECONDS" -lt "$until" ]; do
-    cluster=$(known "$Path/cluster")
+    cluster=$(lookup "$Path/cluster")
     case $? in
       0) ! join "$cluster" || return 0 ;;
       3) [ "$Role" = worker ] || ! is_first || ! found || return 0 ;;

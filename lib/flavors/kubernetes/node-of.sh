@@ -18,17 +18,6 @@ etcd() {
   timeout 8 crictl --timeout 8s exec "$container" etcdctl --command-timeout=3s --endpoints="${Endpoints:-https://127.0.0.1:2379}" --cacert="$Pki/etcd/ca.crt" --cert="$Pki/etcd/healthcheck-client.crt" --key="$Pki/etcd/healthcheck-client.key" "$@"
 }
 
-# known NAME: a parameter's value; 3 when there is none, 1 when that cannot be told.
-known() {
-  local answer
-  if answer=$(ssm GetParameter "{\"Name\":\"$1\",\"WithDecryption\":true}"); then
-    json_field Value <<<"$answer"
-    return
-  fi
-  case $answer in *ParameterNotFound*) return 3 ;; esac
-  return 1
-}
-
 # private FILE: takes what is to be in it from standard input; nobody else may read it.
 private() { (umask 077 && cat >"$1"); }
 
@@ -39,7 +28,7 @@ masked() { sed -E 's/[a-z0-9]{6}\.[a-z0-9]{16}/(token)/g; s/[0-9a-f]{64}/(key)/g
 # that is known, or else with this one. Nodes join with what then stands in the parameters.
 renew() {
   local token hash key config=/run/holdfast-kubernetes-certs
-  read -r _ _ key < <(known "$Path/manager-token")
+  read -r _ _ key < <(lookup "$Path/manager-token")
   key=${1:-${key:-$(openssl rand -hex 32)}}
   hash=$(openssl x509 -pubkey -noout -in "$Pki/ca.crt" | openssl pkey -pubin -outform der | openssl dgst -sha256 -r | cut -d ' ' -f 1)
   token=$(kubeadm token create --ttl 24h --description holdfast) && [ -n "$hash" ] || return

@@ -6,7 +6,7 @@ cannot_say() { say "$(lack || echo "$*")"; exit "$CANNOT_SAY"; }
 # when none is founded yet.
 speak() {
   if [ ! -e "$Done" ]; then
-    known "$Path/cluster" >/dev/null
+    lookup "$Path/cluster" >/dev/null
     [ $? != 3 ] || echo 'cluster none'
   fi
   [ "$(cat "$Done" 2>/dev/null)" = "$Path" ] || cannot_say "has not joined this cluster"
@@ -59,6 +59,6 @@ take_out() {
 
 # forget INSTANCE: nobody is to ask it any more.
 forget() {
-  known "$Path/managers/$1" >/dev/null
+  lookup "$Path/managers/$1" >/dev/null
   [ $? = 3 ] || delete_parameter "$Path/managers/$1"
 }

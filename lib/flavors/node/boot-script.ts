@@ -8,9 +8,11 @@ const SHORT_NODE = NODE.replace(/^#.*\n/gm, '');
 /** How archives come to a node, for boot scripts. */
 export const FETCH = shellFile(import.meta.url, './fetch.sh');
 
+/** How a member of any cluster reads its parameters. */
+export const LOOKUP = shellFile(import.meta.url, './lookup.sh');
+
 /** What all scripts of etcd, ZooKeeper and Galera begin with: their cluster's parameters, and the certificates that a member has. */
-export const ENSEMBLE =
-  shellFile(import.meta.url, './lookup.sh') + shellFile(import.meta.url, './certificates.sh');
+export const ENSEMBLE = LOOKUP + shellFile(import.meta.url, './certificates.sh');
 
 /** How a member gets certificates, and when. */
 export const CERTIFY = shellFile(import.meta.url, './certify.sh');

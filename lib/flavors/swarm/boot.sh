@@ -8,7 +8,7 @@ Done=/var/lib/holdfast/swarm
 # is_first: whether this manager founds the swarm.
 is_first() {
   local first
-  first=$(known "$Path/first")
+  first=$(lookup "$Path/first")
   case $? in
     0) [ "$first" = "$Id" ] ;;
     3) create_parameter "$Path/first" "$Id" ;;
@@ -36,7 +36,7 @@ found() {
   fi
   share_tokens && announce || return
   create_parameter "$Path/cluster" "$(own_swarm)" && return
-  [ "$(known "$Path/cluster")" = "$(own_swarm)" ]
+  [ "$(lookup "$Path/cluster")" = "$(own_swarm)" ]
 }
 
 # request ADDRESS TOKEN: over the engine's socket, so that no list of processes shows the token.
@@ -54,7 +54,7 @@ join() {
   local token address
   ! is_in "$1" || return 0
   leave || return
-  token=$(known "$Path/$Role-token") || { say "cannot read the $Role token"; return 1; }
+  token=$(lookup "$Path/$Role-token") || { say "cannot read the $Role token"; return 1; }
   for address in $(parameters_under "$Path/managers" | cut -d ' ' -f 2 | shuf); do
     if [ "$address" = "$Address" ] || ! answers "$address" 2377; then continue; fi
     request "$address" "$token"
@@ -70,7 +70,7 @@ join() {
 enter() {
   local until=$((SECONDS + 600)) cluster
   while [ "$SECONDS" -lt "$until" ]; do
-    cluster=$(known "$Path/cluster")
+    cluster=$(lookup "$Path/cluster")
     case $? in
       0) ! join "$cluster" || return 0 ;;
       3) [ "$Role" = worker ] || ! is_first || ! found || return 0 ;;

@@ -1,8 +1,8 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { INSTANCE_PATTERN, nodeScript, PATH_PATTERN } from '../node/boot-script.js';
+import { INSTANCE_PATTERN, LOOKUP, nodeScript, PATH_PATTERN } from '../node/boot-script.js';
 import { shellFile } from '../shell-file.js';
 
-const SWARM = shellFile(import.meta.url, './swarm.sh');
+const SWARM = LOOKUP + shellFile(import.meta.url, './swarm.sh');
 const SPEAK = shellFile(import.meta.url, './speak.sh');
 
 /** What the boot script is made of, after `node.sh`. */

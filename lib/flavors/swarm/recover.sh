@@ -4,7 +4,7 @@
 others() { nodes | awk -v id="$Id" '$3 != id && ($7 == "leader" || $7 == "reachable")' | wc -l; }
 
 { Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || cannot_say "the metadata service does not answer"
-Swarm=$(known "$Path/cluster") || cannot_say "cannot read the cluster's parameters"
+Swarm=$(lookup "$Path/cluster") || cannot_say "cannot read the cluster's parameters"
 [ "$(Moment=30 own_swarm)" = "$Swarm" ] || cannot_say "is of another swarm"
 # Longer than an election takes.
 if retry 30 engine node ls >/dev/null 2>&1; then

@@ -63,6 +63,6 @@ is_removed() {
 
 # forget INSTANCE: nobody is to ask it any more.
 forget() {
-  known "$Path/managers/$1" >/dev/null
+  lookup "$Path/managers/$1" >/dev/null
   [ $? = 3 ] || delete_parameter "$Path/managers/$1"
 }

@@ -3,17 +3,6 @@
 # engine ARGUMENTS...: the engine's client, never longer than a moment.
 engine() { timeout "${Moment:-10}" docker "$@"; }
 
-# known NAME: a parameter's value; 3 when there is none, 1 when that cannot be told.
-known() {
-  local answer
-  if answer=$(ssm GetParameter "{\"Name\":\"$1\",\"WithDecryption\":true}"); then
-    json_field Value <<<"$answer"
-    return
-  fi
-  case $answer in *ParameterNotFound*) return 3 ;; esac
-  return 1
-}
-
 # own_swarm: the id of the swarm that this node has a certificate of. It needs no quorum, and works on workers.
 own_swarm() {
   local root=${Root:-}
