@@ -167,7 +167,7 @@ export interface Api {
     params: Asking & { ID: string; Instance: string; As: AsideAs; Reason: string; For?: string };
     result: { ID: string; Instance: string; As: AsideAs; Until: string };
   };
-  /** Takes it back before its time is over. `Changed` is false when it was not set aside. */
+  /** Takes it back before it expires. `Changed` is false when it was not set aside. */
   'Group.TakeBack': {
     params: Asking & { ID: string; Instance: string; As: AsideAs };
     result: { ID: string; Instance: string; As: AsideAs; Changed: boolean };

@@ -14,7 +14,7 @@ export interface WrittenGroup {
   at(path: string): { readonly line: number; readonly column: number };
 }
 
-/** The groups of a config document, or every mistake in it. */
+/** The groups of a config document, or every mistake in it. `world.ts` provides it, from `parse-group-file.ts`. */
 export type ParseGroups = (
   text: string,
   file: string,

@@ -176,7 +176,7 @@ export interface GroupRecord {
   readonly skipsHooks?: true;
   /** Members that users have called unhealthy; the pass removes those that are gone. */
   readonly reported?: readonly ReportedUnhealthy[];
-  /** Members that users have set aside; the pass removes those whose time is over. */
+  /** Members that users have set aside; the pass removes expired entries. */
   readonly aside?: readonly SetAside[];
   /** What was declared when the roll in progress was committed: what is declared beyond it is launched after the roll. */
   readonly basis?: Allocation;

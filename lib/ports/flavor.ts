@@ -81,7 +81,7 @@ export interface NodeTask {
   /** `itself`: the member that it is about. `others`: another member of its group. Else one of the cluster's speakers. */
   readonly on: 'itself' | 'others' | Speakers;
   readonly command: NodeCommand;
-  /** It is cut off when its time is over, which is no failure. */
+  /** It may time out, which is no failure. */
   readonly mayBeLate?: true;
   /** The same in the software's own words, for an operator on a node, should it fail for good. */
   readonly byHand?: string;

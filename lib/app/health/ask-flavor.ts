@@ -22,7 +22,7 @@ export type Asking = Pick<Runtime, 'instances' | 'shell' | 'clock' | 'stack' | '
 /** A command on nodes is waited for this long (protocol rule 35); what has not answered by then is left out. */
 const MOST_WAIT_MS = 10_000;
 const POLL_MS = 500;
-/** Of a cluster's speakers; one answer is enough, and one command in a while is lost. */
+/** How many speakers are asked at once: one answer is enough, but a command is sometimes lost. */
 export const MOST_SPEAKERS = 3;
 /** SendCommand's limit. */
 export const MOST_TARGETS = 50;

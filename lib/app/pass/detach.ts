@@ -83,7 +83,7 @@ const forgetLeft = async (state: PassState): Promise<void> => {
   state.listed = state.listed.filter(({ id }) => !left.has(id));
 };
 
-/** Nobody is forgotten: who still runs when its time is over is told of again each day, until it ends or is taken back. */
+/** An instance that still runs after its deadline is reported each day, until it ends or is taken back. */
 const remind = async (state: PassState, now: number): Promise<void> => {
   const { aside = [], id } = state.group;
   const due = aside.filter(({ left, until }) => left && now >= until);

@@ -6,7 +6,7 @@ import { tell } from '../tell.js';
 
 /**
  * A group is frozen with the fleet, and leaves zones, exactly while the fleet's item says so: also one whose commit has missed
- * it, or that a command which died did not come to. The end of an evacuation is told here, when its time is over.
+ * it, or that a command which died did not come to. The end of an evacuation is reported here, when it expires.
  */
 export const followFleet = async (runtime: Runtime, group: GroupRecord): Promise<GroupRecord> => {
   const { freeze, evacuations } = await runtime.store.fleet();

@@ -18,7 +18,7 @@ export const expiresAt = (
 ): Instant => Math.round(launchedAt + lifetimeSeconds * 1000 * (1 - chance(id) / 10));
 
 /**
- * The oldest of those whose time is over. One at a time: the next when all others are healthy again. Nobody goes for age alone
+ * The oldest member that has reached its `Lifetime`. One at a time: the next when all others are healthy again. Nobody goes for age alone
  * while a rollout is open, the group is frozen or its window closed; what was adopted as it is waits for the next roll, what is
  * protected for the end of that.
  */
@@ -39,7 +39,7 @@ export const expired = (situation: Situation, present: readonly Classified[]): C
   );
 };
 
-/** When the next one's time is over, or the window opens for one that waits. */
+/** When the next member reaches its `Lifetime`, or the window opens for one that waits. */
 export const lifetimeTimes = ({ spec, members, observed }: Situation): readonly (Instant | undefined)[] => {
   const { lifetimeSeconds } = spec;
   if (lifetimeSeconds === undefined) return [];

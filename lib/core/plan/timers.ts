@@ -57,7 +57,7 @@ export const lookAgainTime = (
   for (const time of lifetimeTimes(situation)) consider(time);
   for (const time of refreshTimes(situation)) consider(time);
   consider(exchangeTime(situation));
-  // Whose time is over gets another when this pass has told of it.
+  // An expired entry gets a new deadline when this pass has reported it.
   for (const { until } of group.aside ?? []) consider(until > now ? until : now + SLOW_LOOK_MS);
   for (const { until } of situation.zones.closed.values()) consider(until);
   if (settling) consider(now + (group.orders.length > 0 ? ORDER_LOOK_MS : SLOW_LOOK_MS));
@@ -167,7 +167,7 @@ const hookLook = (ends: readonly Instant[], now: Instant): Instant => {
   return next === Number.POSITIVE_INFINITY ? now + ORDER_LOOK_MS : Math.min(next, now + SLOW_LOOK_MS);
 };
 
-/** When a rollout's wait, its window or its time is over. */
+/** When a rollout's wait ends, its window changes or its deadline passes. */
 const rolloutTimes = ({ group, roll, spec, observed }: Situation): readonly (Instant | undefined)[] => {
   if (roll === undefined || !isRolling(roll.rollout)) return [group.restartBefore];
   const { waitUntil, resumedAt } = roll.rollout;

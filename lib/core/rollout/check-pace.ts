@@ -58,7 +58,7 @@ export const expectedBoot = (
   return { atLeast: atMost * LOOKED_BEFORE, atMost, isGuess: true };
 };
 
-/** Counted from the last check, so that one that nobody has asked for long is asked at once; and again when its time is over. */
+/** Counted from the last check, so that one that nobody has asked for long is asked at once; and again at `HealthTimeout`. */
 const bootWait = (
   { launchedAt, checks }: Unproved,
   { healthTimeoutSeconds }: Updating,

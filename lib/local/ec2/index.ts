@@ -272,7 +272,7 @@ const hex = (fraction: number): string =>
 
 /**
  * An id in EC2's form: 17 hexadecimal digits, the last five a count, so that none comes twice though a restart may
- * repeat its luck. Lucky digits lead, so that nobody reads an order into ids.
+ * repeat the random ones. Those come first, so that nobody reads an order into ids.
  */
 function freshId(prefix: string, random: Random, issued: number): string {
   const lucky = [random.fraction(), random.fraction()].map(hex).join('').slice(0, 12);

@@ -105,7 +105,7 @@ export const QUORUM_LOST = 67;
 /** How often a boot script tries again what did not work. */
 const RETRY_MS = 1_000;
 
-/** Tries until a step is done, the machine stops, or the time is over. A step that throws has not worked. */
+/** Tries until a step is done, the machine stops, or it times out. A step that throws has not worked. */
 export const retryBoot = async (
   site: Pick<Site, 'clock'>,
   { isUnderWay }: Pick<Boot, 'isUnderWay'>,
