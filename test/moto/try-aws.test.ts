@@ -33,17 +33,10 @@ describeOnMoto('a trial of an account', (step, server) => {
     const names = ['--query', 'Stacks[].StackName', '--output', 'text'];
     return (await account.aws('cloudformation', 'describe-stacks', ...names)).split(/\s+/).filter(Boolean);
   };
-  const instances = async (group?: string) => {
-    const alive = 'Name=instance-state-name,Values=pending,running,stopping,stopped,shutting-down';
-    const filters = [alive, ...(group ? [`Name=tag:infrakit.group,Values=${group}`] : [])];
-    const ids = ['--query', 'Reservations[].Instances[].InstanceId', '--output', 'text'];
-    const found = await account.aws('ec2', 'describe-instances', '--filters', ...filters, ...ids);
-    return found.split(/\s+/).filter(Boolean);
-  };
   const nothingIsLeft = async () => {
     expect(await stacks()).toEqual(['CDKToolkit']);
     expect(await server().left()).toEqual({});
-    expect(await instances()).toEqual([]);
+    expect(await account.instances()).toEqual([]);
   };
 
   step('it says what it would do and cost, and does nothing', async () => {
@@ -84,7 +77,7 @@ describeOnMoto('a trial of an account', (step, server) => {
     const said: string[] = [];
     child.stdout.setEncoding('utf8').on('data', (some: string) => void said.push(some));
     const ended = new Promise<number | null>((resolve) => child.on('exit', resolve));
-    await eventually(1000, async () => expect(await instances('registry')).not.toEqual([]));
+    await eventually(1000, async () => expect(await account.instances('registry')).not.toEqual([]));
     child.kill('SIGTERM');
     expect(await ended).toBe(130);
     expect(said.join('')).toContain('stopping');
@@ -112,7 +105,17 @@ describeOnMoto('a trial of an account', (step, server) => {
       return found;
     });
     await account.aws('s3', 'cp', template, `s3://${bucket}/groups/web.json`);
-    const images = ['--owners', 'amazon', '--query', 'Images[0].ImageId', '--output', 'text'];
+    const name = 'Name=name,Values=amzn2-ami-hvm-2.0.*-x86_64-gp2';
+    const images = [
+      '--owners',
+      'amazon',
+      '--filters',
+      name,
+      '--query',
+      'Images[0].ImageId',
+      '--output',
+      'text',
+    ];
     const image = await account.aws('ec2', 'describe-images', ...images);
     const launch = async (...tags: readonly string[]) => {
       const tagged = tags.map((tag) => `{Key=${tag},Value=HoldfastTry-left}`).join(',');
@@ -126,7 +129,7 @@ describeOnMoto('a trial of an account', (step, server) => {
     const { code, all } = await tryAws('--clean', '--name', 'left');
     expect(all).toContain(`left by an earlier run: stack HoldfastTry-left, ${ours}`);
     expect(code).toBe(0);
-    expect(await instances()).toEqual([another]);
+    expect(await account.instances()).toEqual([another]);
     expect((await tryAws('--clean', '--name', 'other')).all).toContain('was not made by try:aws');
     expect(await stacks()).toEqual(['CDKToolkit', 'HoldfastTry-other']);
   });

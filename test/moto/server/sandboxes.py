@@ -45,7 +45,8 @@ class Sandbox:
         file = next(it for end in (".mjs", ".js", ".cjs") if os.path.exists(it := os.path.join(folder, module + end)))
         inlet, self.to = os.pipe()
         self.answers, outlet = os.pipe()
-        node = ["node", f"--max-old-space-size={function.memory_size}", os.path.join(HERE, "sandbox.mjs")]
+        # No sandbox lives long enough here for the optimising compilers to pay.
+        node = ["node", "--no-opt", "--no-maglev", f"--max-old-space-size={function.memory_size}", os.path.join(HERE, "sandbox.mjs")]
         self.process = subprocess.Popen(
             [*node, file, export, str(inlet), str(outlet)],
             env=environment_of(function),

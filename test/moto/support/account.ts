@@ -1,5 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
+import { DescribeInstancesCommand, EC2Client } from '@aws-sdk/client-ec2';
+import { GetObjectCommand, NoSuchKey, S3Client } from '@aws-sdk/client-s3';
 import { expect } from 'vitest';
 import { type MotoServer, REGION } from './moto-server.js';
 import { type Ran, run } from './programs.js';
@@ -20,6 +23,8 @@ export interface Account {
   tryHoldfast(stack: string, ...args: readonly string[]): Promise<Ran>;
   /** Running members of a group, by id. */
   members(stack: string, group: string): Promise<readonly string[]>;
+  /** Instances that are not terminated, as EC2 has them: all, or those of a group. */
+  instances(group?: string): Promise<readonly string[]>;
   /** An output of a stack. */
   output(stack: string, key: string): Promise<string>;
   /** Uploads a document into the config bucket. @returns what `results/` says, once it says something new. */
@@ -35,8 +40,8 @@ interface Described {
 
 /** moto's own. */
 const ACCOUNT = '123456789012';
-/** Each look starts a CLI, which takes half a second of the processor from what is waited for. */
-const AGAIN_MS = 3_000;
+/** Most looks start a CLI, which takes half a second of the processor from what is waited for. */
+const AGAIN_MS = 5_000;
 
 /** Asks until it holds; @throws what the last try threw. */
 export async function eventually<T>(seconds: number, look: () => Promise<T>): Promise<T> {
@@ -67,8 +72,22 @@ export function accountOn(server: MotoServer, checkout: string): Account {
     });
   const holdfast: Account['holdfast'] = async (stack, ...args) =>
     said(`holdfast ${args.join(' ')}`, await tryHoldfast(stack, ...args));
-  const resultOf = async (bucket: string, name: string): Promise<string> =>
-    (await tryAws('s3', 'cp', `s3://${bucket}/results/groups/${name}`, '-')).stdout;
+  // What is asked often goes by the SDK: the AWS CLI takes a second to start.
+  const config = {
+    endpoint: env.AWS_ENDPOINT_URL ?? '',
+    region: REGION,
+    credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
+  };
+  const resultOf = async (Bucket: string, name: string): Promise<string> => {
+    try {
+      const s3 = new S3Client({ ...config, forcePathStyle: true });
+      const { Body } = await s3.send(new GetObjectCommand({ Bucket, Key: `results/groups/${name}` }));
+      return (await Body?.transformToString()) ?? '';
+    } catch (error) {
+      if (error instanceof NoSuchKey) return '';
+      throw error;
+    }
+  };
   return {
     checkout,
     bootstrap: async () => {
@@ -88,11 +107,19 @@ export function accountOn(server: MotoServer, checkout: string): Account {
       const view: Described = JSON.parse(await holdfast(stack, 'group', 'describe', group, '--json'));
       return view.instances.flatMap(({ id, state }) => (state === 'running' ? [id] : [])).sort();
     },
-    output: (stack, key) =>
-      aws(
-        ...['cloudformation', 'describe-stacks', '--stack-name', stack, '--output', 'text'],
-        ...['--query', `Stacks[0].Outputs[?OutputKey=='${key}'].OutputValue`],
-      ),
+    instances: async (group) => {
+      const asked = group === undefined ? {} : { Filters: [{ Name: 'tag:infrakit.group', Values: [group] }] };
+      const { Reservations = [] } = await new EC2Client(config).send(new DescribeInstancesCommand(asked));
+      return Reservations.flatMap(({ Instances = [] }) => Instances)
+        .filter(({ State }) => State?.Name !== 'terminated')
+        .map(({ InstanceId = '' }) => InstanceId);
+    },
+    output: async (StackName, key) => {
+      const { Stacks } = await new CloudFormationClient(config).send(
+        new DescribeStacksCommand({ StackName }),
+      );
+      return Stacks?.[0]?.Outputs?.find(({ OutputKey }) => OutputKey === key)?.OutputValue ?? '';
+    },
     upload: async (bucket, name, text) => {
       const before = await resultOf(bucket, name);
       writeFileSync(join(checkout, name), text);
