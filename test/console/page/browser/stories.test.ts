@@ -5,28 +5,31 @@ import { STORIES } from '../support/stories.js';
 
 const DESK = { width: 1440, height: 900 };
 const LOOKS = [
-  { look: 'dark', options: { colorScheme: 'dark', viewport: DESK } },
-  { look: 'light', options: { colorScheme: 'light', viewport: DESK } },
-  { look: 'phone', options: { colorScheme: 'dark', viewport: { width: 400, height: 800 } } },
+  { look: 'phone', colorScheme: 'dark', viewport: { width: 400, height: 800 } },
+  { look: 'dark', colorScheme: 'dark', viewport: DESK },
+  { look: 'light', colorScheme: 'light', viewport: DESK },
 ] as const;
 
 describe.skipIf(!hasBrowser)('the page in a browser', () => {
   const { open, errors } = opened();
 
-  describe.each(LOOKS)('$look', ({ look, options }) => {
-    it.each(Object.keys(STORIES))(
-      'shows %s whole, readable and without an error',
-      async (name) => {
-        const page = await open(name, options);
+  it.each(Object.keys(STORIES))(
+    'shows %s whole, readable and without an error: on a phone, dark and light',
+    async (name) => {
+      const page = await open(name, { viewport: LOOKS[0].viewport });
+      for (const { look, colorScheme, viewport } of LOOKS) {
+        await page.setViewportSize(viewport);
+        await page.emulateMedia({ colorScheme });
         await page.waitForTimeout(150);
         await shoot(page, `${name}-${look}`);
-        expect(errors).toEqual([]);
-        expect(await page.evaluate('document.documentElement.scrollWidth - innerWidth')).toBeLessThanOrEqual(
-          0,
-        );
-        expect(await axeViolations(page)).toEqual([]);
-      },
-      180_000,
-    );
-  });
+        expect(errors, look).toEqual([]);
+        expect(
+          await page.evaluate('document.documentElement.scrollWidth - innerWidth'),
+          look,
+        ).toBeLessThanOrEqual(0);
+        expect(await axeViolations(page), look).toEqual([]);
+      }
+    },
+    300_000,
+  );
 });
