@@ -30,7 +30,7 @@ describeOnNodes('instances with checks and a stop command of their own', () => {
         Init,
         HealthCheck: { ...(CHECKS[kind] as object), Interval: '5s' },
         StopCommand: {
-          Command: `echo "bye; it's $(cat /srv/www/health)" >>/srv/bye; sleep 2`,
+          Command: `echo "bye; it's $(cat /srv/www/health)" >>/srv/bye; sleep 4`,
           Timeout: '30s',
         },
       },

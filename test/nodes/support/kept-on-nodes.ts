@@ -5,7 +5,7 @@ import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use
 import { describeOnNodes } from './describe-on-nodes.js';
 import type { Software } from './software.js';
 
-const MEGABYTES = 60;
+const MEGABYTES = 20;
 const [FIRST] = ADDRESSES;
 
 /** As if the member's certificates had run out. A ZooKeeper server is told a time at which it is the turn of the first. */

@@ -79,9 +79,17 @@ export interface RealWorld {
 }
 
 const TIMING = { bootMs: 100, checksMs: 300, shuttingDownMs: 300, stoppingMs: 300, tagsFadeMs: 2_000 };
-/** Nothing lives long enough here for Java's optimising compiler to pay. */
-const ENVIRONMENT = { JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
-const LOOK_AGAIN_MS = 500;
+const ENVIRONMENT = {
+  // Nothing lives long enough here for Java's optimising compiler to pay.
+  JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData',
+  // A dozen machines share two cores: idle threads of etcd and Docker would spin.
+  GOMAXPROCS: '1',
+  GOGC: '400',
+  // Each program loads one file of the locale, and not twelve.
+  LANG: 'C',
+  LC_CTYPE: 'C.UTF-8',
+};
+const LOOK_AGAIN_MS = 1_000;
 const INSIST_MS = 1_000;
 /** Longer than a node takes. */
 const RECOVER_AGAIN_MS = 120_000;
@@ -89,11 +97,11 @@ const RECOVER_AGAIN_MS = 120_000;
 const PATIENCE = 3;
 /** A sweep starts some hundred programs on the nodes. */
 const SWEEP_MS = 20_000;
-/** What the clock skips at one look. */
-const SKIP_MS = 3_000;
+/** What the clock skips at one look: less while a function runs, which must not time out. */
+const SKIP_MS = { idle: 20_000, busy: 3_000 };
 /** Between two sweeps, while the clock skips. */
 const SKIPPING_SWEEP_MS = 60_000;
-const MOST_WAITS = 25;
+const MOST_WAITS = 12;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const textOf = (error: unknown) =>
@@ -121,7 +129,21 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
       return verdict;
     },
   });
-  const plane = await deployTemplate(cloud, planeTemplate(STACK), {
+  let invocations = 0;
+  const registerFunction: LocalCloud['registerFunction'] = (name, handler, settings) =>
+    cloud.registerFunction(
+      name,
+      async (event, context) => {
+        invocations += 1;
+        try {
+          return await handler(event, context);
+        } finally {
+          invocations -= 1;
+        }
+      },
+      settings,
+    );
+  const plane = await deployTemplate({ ...cloud, registerFunction }, planeTemplate(STACK), {
     log: (name) => {
       const line =
         (level: LogLine['level']) =>
@@ -196,7 +218,8 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     const end = Date.now() + PATIENCE * seconds * 1000;
     while (!(await holds())) {
       if (Date.now() > end) throw new Error(`${what}: not within ${PATIENCE * seconds} s\n${await story()}`);
-      if (await onlyWaits({ cloud, store, nodes })) clock.skip(SKIP_MS);
+      if (await onlyWaits({ cloud, store, nodes }))
+        clock.skip(invocations === 0 ? SKIP_MS.idle : SKIP_MS.busy);
       await pause(LOOK_AGAIN_MS);
     }
     return (clock.now() - from) / 1000;
