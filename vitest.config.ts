@@ -29,10 +29,13 @@ const LONG = [
   'test/simulation/regressions.test.ts',
 ];
 
+/** What CI runs on the Node of Lambda: those, the others that play more `atLength`, and the bundles. */
+const STORIES = [...LONG, 'test/scenario/heal-and-rest.test.ts', 'test/{golden,package}/*.test.ts'];
+
 export default defineConfig({
   resolve: { alias: KIT },
   test: {
-    include: ['test/**/*.test.ts'],
+    include: process.env.HOLDFAST_THOROUGH === 'stories' ? STORIES : ['test/**/*.test.ts'],
     // On real nodes, on moto, in a real browser, installed by npm: `npm run test:nodes`, `test:aws`, `test:console`, `test:package`.
     exclude: [
       'test/nodes/**',

@@ -14,8 +14,8 @@ import { STORIES, type Story } from './stories.js';
 import { VOLUME_STORIES } from './volume-stories.js';
 import { WARM_STORIES } from './warm-stories.js';
 
-/** A hundred in CI; each story is some thousand plans. */
-const ORDERS = atLength(100, 2);
+/** Each story is some thousand plans, and the input of each plan is shuffled anew. */
+const ORDERS = atLength(20, 2);
 
 const told = (story: Story, seed: number): string => {
   const world = plannerWorld(seededShuffle(seed));

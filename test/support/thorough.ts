@@ -4,7 +4,7 @@
  */
 const { HOLDFAST_THOROUGH: asked = '' } = process.env;
 
-/** For scenarios and stories, on virtual time. */
+/** For scenarios and stories, on virtual time. Their file has to be among the `STORIES` of `vitest.config.ts`. */
 export const atLength = <T>(all: T, few: T): T => (asked === '' || asked === 'rest' ? few : all);
 
 /** For everything else. */
