@@ -15,7 +15,7 @@ const joins = (state: string, swarm: string, hasLog: boolean) => {
     parameters_under() { echo 'i-1 10.0.0.1'; }
     request() { State='${state}' Swarm=${swarm}; ! ${hasLog} || { mkdir -p "$Log" && touch "$Log/0.wal"; }; }
     timeout() { echo "$4"; }
-    for name in known answers say; do eval "$name() { :; }"; done
+    for name in lookup answers say; do eval "$name() { :; }"; done
     join ours && echo joined`;
   return spawnSync('bash', ['-s'], { input, encoding: 'utf8' }).stdout.trim();
 };

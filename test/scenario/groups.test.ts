@@ -1,4 +1,7 @@
+import { expect } from 'vitest';
 import { reportPolicyUsage } from '../support/policy-usage.js';
+import { scenario } from '../support/scenario.js';
+import { cattle } from '../support/scenario-specs.js';
 import { adoption } from './stories/adoption.js';
 import { cutOffCommits } from './stories/cut-off-commits.js';
 import { groups } from './stories/groups.js';
@@ -11,3 +14,14 @@ groups();
 cutOffCommits();
 sentences();
 uploads();
+
+scenario("a user who asks about health gets EC2's status checks of this moment", async (world) => {
+  await world.commit(cattle('web', 1));
+  await world.settle('web');
+  const ID = world.members('web')[0]?.id ?? '';
+  world.others.impair(ID);
+  expect((await world.api('Flavor.Healthy', { ID: 'web' })).Instances).toMatchObject([
+    { ID, Health: 'unhealthy' },
+  ]);
+  world.others.heal(ID);
+});
