@@ -108,8 +108,10 @@ export const GALERA: Software = {
     done`,
   keys: ([address = ''], way) =>
     `${mariadbAt(address, way)} -e 'set wsrep_sync_wait = 1; select n from t.acks'`,
-  members: ([address = ''], way) =>
-    `${mariadbAt(address, way)} -e "show status like 'wsrep_incoming_addresses'" | cut -f 2 | tr , '\\n' | sort`,
+  // The fullest list: that of a member can lack the address of another that joined at the same time.
+  members: (addresses, way) => `
+    for one in ${addresses.join(' ')}; do ${mariadbAt('$one', way)} -e "show status like 'wsrep_incoming_addresses'"; done |
+      awk 'length($2) > length(most) { most = $2 } END { print most }' | tr , '\\n' | sort`,
   tls: (address) => `${tlsTo(address, 3306)} -starttls mysql`,
   intrude: (address) => `${tlsTo(address, 4567)} -tls1_2 </dev/null`,
   byHand: (address, all) => `
