@@ -15,12 +15,15 @@ export const release = async (
   stack: string,
   byIds: InstanceProvider['byIds'],
   ids: readonly InstanceId[],
-): Promise<void> => {
-  const ours = (await byIds(ids)).filter(({ state, tags }) => isLive(state) && tags[STACK_TAG] === stack);
-  if (ours.length === 0) return;
+): Promise<readonly InstanceId[]> => {
+  const shown = await byIds(ids);
+  const done = shown.map(({ id }) => id);
+  const ours = shown.filter(({ state, tags }) => isLive(state) && tags[STACK_TAG] === stack);
+  if (ours.length === 0) return done;
   const Resources = ours.map(({ id }) => id);
   try {
     await client.send(new DeleteTagsCommand({ Resources, Tags: [{ Key: STACK_TAG, Value: stack }] }));
+    return done;
   } catch (error) {
     if (ec2Meaning(error) !== 'unauthorised') throw ec2Error(error);
     throw new RefusedError(`cannot detach ${Resources.join(', ')}: ${ec2Words(error)}`);

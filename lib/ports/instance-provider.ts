@@ -86,8 +86,9 @@ export interface InstanceProvider {
   /**
    * Takes our stack tag off these, which then belong to nobody; again without effect.
    * @throws {RefusedError} when we may not.
+   * @returns those that EC2 shows. The others may still have the tag: a read can be older than their launch.
    */
-  release(ids: readonly InstanceId[]): Promise<void>;
+  release(ids: readonly InstanceId[]): Promise<readonly InstanceId[]>;
   /**
    * Starts up to `count` instances and returns those that started. The same token never starts others: it answers
    * with the same instances again.

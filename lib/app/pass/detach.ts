@@ -31,10 +31,9 @@ export const detachMembers = async (state: PassState): Promise<void> => {
         what: `detached-${instance}`,
       });
     await tell(runtime, leaving.map(tellOf));
-    if (!(await released(state, leaving))) return;
-    const aside = (group.aside ?? []).map((it) =>
-      leaving.includes(it) ? { ...it, left: true as const } : it,
-    );
+    const left = await released(state, leaving);
+    if (left.length === 0) return;
+    const aside = (group.aside ?? []).map((it) => (left.includes(it) ? { ...it, left: true as const } : it));
     await saveGroup(state, { aside }, true);
   }
   await forgetLeft(state);
@@ -42,10 +41,13 @@ export const detachMembers = async (state: PassState): Promise<void> => {
 };
 
 /** Where we may not let go, it stays a member that stands by, and is told of once. */
-const released = async ({ runtime, group }: PassState, leaving: readonly SetAside[]): Promise<boolean> => {
+const released = async (
+  { runtime, group }: PassState,
+  leaving: readonly SetAside[],
+): Promise<readonly SetAside[]> => {
   try {
-    await runtime.instances.release(leaving.map(({ instance }) => instance));
-    return true;
+    const done = await runtime.instances.release(leaving.map(({ instance }) => instance));
+    return leaving.filter(({ instance }) => done.includes(instance));
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
     await tell(
@@ -57,7 +59,7 @@ const released = async ({ runtime, group }: PassState, leaving: readonly SetAsid
         }),
       ),
     );
-    return false;
+    return [];
   }
 };
 
