@@ -86,7 +86,7 @@ export interface InstanceProvider {
   /**
    * Takes our stack tag off these, which then belong to nobody; again without effect.
    * @throws {RefusedError} when we may not.
-   * @returns those that EC2 shows. The others may still have the tag: a read can be older than their launch.
+   * @returns those that EC2 shows. The others may still have the tag: a read can be older than their launch (`OLDEST_READ_MS`).
    */
   release(ids: readonly InstanceId[]): Promise<readonly InstanceId[]>;
   /**
