@@ -1,12 +1,16 @@
 import { ConflictError } from '../../core/errors.js';
 import { loadRevision } from '../load-revision.js';
 import type { PassState } from './pass-state.js';
+import { readAlarms } from './read-alarms.js';
+import { readLoads } from './read-loads.js';
 
-/** Takes up the revision that the group's item names now. */
+/** Takes up the revision that the group's item names now. It may name other loads and alarms than the pass has read. */
 export const followRevision = async (state: PassState): Promise<void> => {
   const { group, revision } = state;
   if (revision.specHash === group.specHash && revision.number === group.revision) return;
   state.revision = await loadRevision(state.runtime, group);
+  state.alarms = await readAlarms(state);
+  await readLoads(state);
 };
 
 /** A user's command during the pass makes its writes fail; what was commanded is read, and the work done again. */
@@ -19,7 +23,7 @@ export const retryOnCommand = async <T>(state: PassState, work: () => Promise<T>
       const current = await state.runtime.store.read(state.group.id);
       if (current === undefined || current.fence !== state.group.fence) throw error;
       state.group = current;
-      state.revision = await loadRevision(state.runtime, current);
+      await followRevision(state);
     }
   }
 };

@@ -1,11 +1,8 @@
 import { type InstanceRecord, type InstanceState, isPresent } from '../../core/instance.js';
 import { applyReported } from '../../core/reported.js';
-import { withSample } from '../../core/scaling/cpu-load.js';
 import type { Wake } from '../../ports/outbox.js';
 import { provedByChecks } from '../health/check-health.js';
 import { viewWhenAllEnded } from '../health/ended-cluster.js';
-import { readLoad } from '../load/read-load.js';
-import { readRuleAlarms } from '../load/read-rule-alarms.js';
 import { tell } from '../tell.js';
 import { watchFounding } from './cluster-place.js';
 import { lookAtVolumes, strikeBlanks } from './look-at-volumes.js';
@@ -15,6 +12,7 @@ import { hasTimeFor, type PassState, rollingOf, saveGroup, saveRecords } from '.
 import { healthNews, probeHealth } from './probe-health.js';
 import { proveNew } from './prove-new.js';
 import { readAlarms } from './read-alarms.js';
+import { readLoads } from './read-loads.js';
 import { markStandby } from './stand-by.js';
 import { tidyCluster } from './tidy-cluster.js';
 
@@ -37,9 +35,7 @@ export const lookAtGroup = async (state: PassState, wake: Wake, stepping: boolea
     }
     if (happenedAt !== undefined && isShown(state, expects)) tellDetection(state, happenedAt);
   }
-  const { track = [], rules = [] } = state.revision.spec.scaling ?? {};
-  state.load = await readLoad(state.runtime, withSample(track, state.records, state.runtime.clock.now()));
-  state.ruleAlarms = await readRuleAlarms(state.runtime, rules);
+  await readLoads(state);
   await lookAtVolumes(state);
   await markStandby(state);
   await heedReports(state);

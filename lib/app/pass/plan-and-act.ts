@@ -98,18 +98,21 @@ const takesHealthy = ({ records }: PassState): ((action: Action) => boolean) => 
 const disrupts = (state: PassState, { actions }: Plan): boolean =>
   state.group.watch === 'watched' && actions.some(takesHealthy(state));
 
-/** Decides by the revision that the group's item names now: a write may have brought a newer one into view. */
+/** A plan that rolls back is followed by one for the revision that this has committed. */
 const planNow = async (state: PassState): Promise<Plan> => {
+  const plan = await planRevision(state);
+  if (plan.rollBack === undefined) return plan;
+  await rollBack(state, plan, plan.rollBack.reason);
+  return planRevision(state);
+};
+
+/** Decides by the revision that the group's item names now: a write may have brought a newer one into view. */
+const planRevision = async (state: PassState): Promise<Plan> => {
   await followRevision(state);
   const plan = await decide(state);
   await keepScaled(state, plan);
   await keepRollout(state, plan);
-  if (plan.rollBack === undefined) return plan;
-  await rollBack(state, plan, plan.rollBack.reason);
-  await followRevision(state);
-  const back = await decide(state);
-  await keepRollout(state, back);
-  return back;
+  return plan;
 };
 
 const decide = async (state: PassState): Promise<Plan> => {

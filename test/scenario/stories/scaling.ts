@@ -1,9 +1,11 @@
 import { describe, expect } from 'vitest';
+import type { Json } from '../../../lib/core/json.js';
 import { balancerDimensions } from '../../../lib/local/elb/local-elb.js';
 import { fillQueue } from '../../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../../lib/local/sqs/local-sqs.js';
 import { scenario } from '../../support/scenario.js';
 import { cattle } from '../../support/scenario-specs.js';
+import { once } from './at-a-call.js';
 
 const MINUTE_MS = 60_000;
 
@@ -140,6 +142,24 @@ export const followingLoad = () =>
         expect(world.members('web')).toHaveLength(4);
       },
     );
+
+    scenario('it does not take its queue for the metric that is committed during a pass', async (world) => {
+      world.cloud.createQueue('jobs');
+      const following = (source: Readonly<Record<string, Json>>) =>
+        cattle('web', 1, { properties: { Scaling: { Min: 1, Max: 20, Track: [source] } } });
+      await world.commit(following({ Queue: QUEUE, PerInstance: 100 }));
+      await world.settle('web');
+      fillQueue(world.cloud.sqs, 'jobs', 150);
+      const Metric = { Namespace: 'App', Name: 'Sessions', Stat: 'Sum' };
+      const committed = once(
+        world,
+        (call) => call.function === 'reconcile' && call.operation === 'GetQueueAttributes',
+        () => world.apiWithin('Group.CommitGroup', { Spec: following({ Metric, PerInstance: 1 }) }),
+      );
+      await world.advance(180);
+      expect(committed()).toBe(true);
+      expect(world.members('web')).toHaveLength(1);
+    });
   });
 
 export const followingMetrics = () =>
