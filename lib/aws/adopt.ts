@@ -11,7 +11,8 @@ import { ec2Error, ec2Meaning, ec2Words } from './ec2-errors.js';
 const AT_ONCE = 500;
 
 /**
- * Adds our stack tag to those that are alive and have no owner; ours already and ended ones are left as they are.
+ * Adds our stack tag to those that are alive. One that shows it already gets it again, because the read may be older than its
+ * removal; that overwrites the value (EC2 API Reference, CreateTags).
  * Looks first, and refuses the whole when one has another owner or has left its group; IAM refuses as well, should one
  * get an owner between look and call. Where the config hash is InfraKit's `bootstrap`, the hash in force takes its place.
  */
@@ -21,17 +22,18 @@ export async function adopt(
   byIds: InstanceProvider['byIds'],
   ids: readonly InstanceId[],
   configHash: ConfigHash | undefined,
-): Promise<void> {
-  const live = (await byIds(ids)).filter((instance) => isLive(instance.state));
+): Promise<readonly InstanceDescription[]> {
+  const shown = await byIds(ids);
+  const live = shown.filter((instance) => isLive(instance.state));
   const mistakes = live.flatMap((instance) => objection(instance, stack));
   if (mistakes.length > 0) throw new RefusedError(`cannot adopt: ${mistakes.join('; ')}`);
-  const ownerless = live.filter((instance) => instance.tags[STACK_TAG] === undefined);
-  const isLabelled = ({ tags }: InstanceDescription) =>
-    configHash === undefined || tags[CONFIG_HASH_TAG] !== BOOTSTRAP_HASH;
+  const keepsHash = ({ tags }: InstanceDescription) =>
+    configHash === undefined || tags[CONFIG_HASH_TAG] !== BOOTSTRAP_HASH || tags[STACK_TAG] === stack;
   const owner = { Key: STACK_TAG, Value: stack };
-  await tag(client, ownerless.filter(isLabelled), [owner]);
-  const bootstrap = ownerless.filter((instance) => !isLabelled(instance));
+  await tag(client, live.filter(keepsHash), [owner]);
+  const bootstrap = live.filter((instance) => !keepsHash(instance));
   await tag(client, bootstrap, [owner, { Key: CONFIG_HASH_TAG, Value: configHash }]);
+  return shown;
 }
 
 const tag = async (

@@ -7,8 +7,9 @@ import type { InstanceProvider } from '../ports/instance-provider.js';
 import { ec2Error, ec2Meaning, ec2Words } from './ec2-errors.js';
 
 /**
- * Takes our stack tag off those that carry it, and no other tag. With a value EC2 removes the tag only when it has that value,
- * and without `Tags` it would remove all (EC2 API Reference, DeleteTags).
+ * Takes our stack tag off, and no other tag. With a value EC2 removes the tag only when it has that value, and without `Tags` it
+ * would remove all (EC2 API Reference, DeleteTags). One that shows no owner is included, because the read may be older than its
+ * adoption. The reference does not say that removing an absent tag succeeds: the contract of the port holds EC2 to that.
  */
 export const release = async (
   client: EC2Client,
@@ -18,7 +19,7 @@ export const release = async (
 ): Promise<readonly InstanceId[]> => {
   const shown = await byIds(ids);
   const done = shown.map(({ id }) => id);
-  const ours = shown.filter(({ state, tags }) => isLive(state) && tags[STACK_TAG] === stack);
+  const ours = shown.filter(({ state, tags }) => isLive(state) && (tags[STACK_TAG] ?? stack) === stack);
   if (ours.length === 0) return done;
   const Resources = ours.map(({ id }) => id);
   try {

@@ -24,6 +24,8 @@ export interface SetAside {
   readonly since?: Instant;
   /** Of a detached one: it has left its group, and is kept in mind until it ends or is taken back. */
   readonly left?: true;
+  /** Of one that has left: the last read did not show it, and the next, at `until`, decides. */
+  readonly unseen?: true;
 }
 
 /** Characters of a reason: it comes back in status and events, which share the group's item of 400 KB. */

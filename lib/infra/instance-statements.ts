@@ -95,6 +95,25 @@ export const instanceStatements = (stackTag: string): PolicyStatement[] => [
       'ForAllValues:StringEquals': { 'aws:TagKeys': [STACK_TAG, WARM_TAG] },
     },
   }),
+  // Calls that change nothing. They are made when one is repeated, or when a read is too old to tell that it is needless.
+  new PolicyStatement({
+    sid: 'AdoptAgain',
+    actions: ['ec2:CreateTags'],
+    resources: [INSTANCES],
+    conditions: {
+      StringEquals: { [`aws:RequestTag/${STACK_TAG}`]: stackTag, [`aws:ResourceTag/${STACK_TAG}`]: stackTag },
+      'ForAllValues:StringEquals': { 'aws:TagKeys': [STACK_TAG] },
+    },
+  }),
+  new PolicyStatement({
+    sid: 'ReleaseAgain',
+    actions: ['ec2:DeleteTags'],
+    resources: [INSTANCES],
+    conditions: {
+      Null: { [`aws:ResourceTag/${STACK_TAG}`]: 'true', 'aws:TagKeys': 'false' },
+      'ForAllValues:StringEquals': { 'aws:TagKeys': [STACK_TAG] },
+    },
+  }),
   new PolicyStatement({
     sid: 'Ours',
     actions: [

@@ -79,10 +79,11 @@ export interface InstanceProvider {
   /** Every live instance with our stack tag, for the sweep. */
   fleet(): Promise<readonly InstanceDescription[]>;
   /**
-   * Adds our stack tag, and `configHash` in the place of InfraKit's `bootstrap`. @throws {RefusedError} when one of them
-   * carries another owner by now; none was changed.
+   * Adds our stack tag, and `configHash` in the place of InfraKit's `bootstrap`; again without effect.
+   * @throws {RefusedError} when one of them carries another owner by now; none was changed.
+   * @returns those that EC2 showed, as they were before. The others were not tagged.
    */
-  adopt(ids: readonly InstanceId[], configHash?: ConfigHash): Promise<void>;
+  adopt(ids: readonly InstanceId[], configHash?: ConfigHash): Promise<readonly InstanceDescription[]>;
   /**
    * Takes our stack tag off these, which then belong to nobody; again without effect.
    * @throws {RefusedError} when we may not.

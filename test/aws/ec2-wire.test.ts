@@ -307,11 +307,12 @@ describe('adopt', () => {
   const showing = (...Instances: ReturnType<typeof described>[]) =>
     ec2.on(DescribeInstancesCommand).resolves({ Reservations: [{ Instances }] });
 
-  test('it tags those without an owner and nothing else', async () => {
+  test('it tags those that EC2 shows, also one that shows our tag, and says which they were', async () => {
     showing(ownerless, described('i-2', { 'infrakit.group': 'web', 'holdfast.stack': 'prod*' }));
-    await provider.adopt([instanceId('i-1'), instanceId('i-2'), instanceId('i-gone')]);
+    const shown = await provider.adopt([instanceId('i-1'), instanceId('i-2'), instanceId('i-gone')]);
+    expect(shown.map(({ id }) => id)).toEqual(['i-1', 'i-2']);
     expect(inputs(CreateTagsCommand)).toEqual([
-      { Resources: ['i-1'], Tags: [{ Key: 'holdfast.stack', Value: 'prod*' }] },
+      { Resources: ['i-1', 'i-2'], Tags: [{ Key: 'holdfast.stack', Value: 'prod*' }] },
     ]);
   });
 

@@ -26,6 +26,8 @@ it('lets reconcile remove the name of the owner alone, and only off what is ours
   expect(remove('i-ours', [owner])).toBe('allow');
   expect(remove('i-ours')).not.toBe('allow');
   expect(remove('i-ours', [owner, { Key: 'infrakit.group' }])).not.toBe('allow');
-  for (const id of ['i-other-plane', 'i-infrakit', 'i-no-group'])
-    expect(remove(id, [owner]), id).not.toBe('allow');
+  for (const id of ['i-other-plane', 'i-no-group']) expect(remove(id, [owner]), id).not.toBe('allow');
+  expect(remove('i-infrakit', [owner]), 'which it does not have').toBe('allow');
+  for (const tags of [undefined, [{ Key: 'infrakit.group' }], [owner, { Key: 'holdfast.warm' }]])
+    expect(remove('i-infrakit', tags)).not.toBe('allow');
 });

@@ -136,7 +136,13 @@ describe('tagging', () => {
     expect(tag('i-infrakit', { 'holdfast.stack': 'Holdfast' })).toBe('allow');
   });
 
-  it.each(['i-ours', 'i-other-plane', 'i-stranger', 'i-no-group'])('is denied on %s', (id) => {
+  it('may be repeated on what is ours, and change nothing there', () => {
+    expect(tag('i-ours', { 'holdfast.stack': 'Holdfast' })).toBe('allow');
+    expect(tag('i-ours', { 'holdfast.stack': 'Other' })).not.toBe('allow');
+    expect(tag('i-ours', { 'holdfast.stack': 'Holdfast', 'infrakit.config.hash': 'x' })).not.toBe('allow');
+  });
+
+  it.each(['i-other-plane', 'i-stranger'])('is denied on %s', (id) => {
     expect(tag(id, { 'holdfast.stack': 'Holdfast' })).not.toBe('allow');
   });
 

@@ -142,9 +142,18 @@ const chosen = (
   return found.id;
 };
 
+/** The instance that a command is about. One that was detached is no member, and is known by its group's status. */
+const namedBy = (world: SimulatedWorld, command: Exclude<Command, Upload>): string => {
+  if (!('luck' in command)) return '';
+  if (command.do !== 'take-back' || command.as !== 'detached') return chosen(world, command);
+  const { aside = [] } = world.planes[command.plane].table.groups.get(command.group) ?? {};
+  const detached = aside.filter(({ as }) => as === 'detached');
+  return detached[Math.floor(command.luck * detached.length)]?.instance ?? chosen(world, command);
+};
+
 /** Known refusals are fine; what nobody has thought of is not. */
 const ask = (world: SimulatedWorld, command: Exclude<Command, Upload>): void => {
-  const { method, params } = requestOf(command, () => ('luck' in command ? chosen(world, command) : ''));
+  const { method, params } = requestOf(command, () => namedBy(world, command));
   void world.clock
     .run(() => world.ask(command.plane, method, params), 'user')
     .then((response) => {

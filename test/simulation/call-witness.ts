@@ -62,7 +62,7 @@ export const witnessCalls = ({ cloud, planes, truth, blame }: Parts) => {
         const owner = tags['holdfast.stack'];
         if (owner !== undefined && owner !== plane.stack)
           blame('stranger', `${plane.stack} tags ${id} of ${owner}`);
-        if (tags['infrakit.group'] === undefined)
+        if (owner === undefined && tags['infrakit.group'] === undefined)
           blame('stranger', `${plane.stack} tags ${id}, which has no group`);
         if (!truth.adopted.has(id) && Tags.some(({ Key }) => Key === 'holdfast.stack'))
           truth.adopted.set(id, '');

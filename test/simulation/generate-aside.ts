@@ -26,6 +26,26 @@ export const asideIn = (seed: number, lengthMs: number): readonly Step[] => {
     ...Array.from({ length: luck.from(2, 4) }, (_, index) =>
       episodeOf(luck, 150_000 + luck.upTo(lengthMs), { ...wanted, version: index + 1 }, out),
     ).flat(),
+    ...(out === 'detached' ? secondThoughts(luck, 150_000 + luck.upTo(lengthMs)) : []),
+  ];
+};
+
+/** A member is detached and taken back, twice, while reads may show the tags that it had before. */
+const secondThoughts = (luck: Dice, from: number): readonly Step[] => {
+  const of = { ...OF, luck: luck.fraction(), as: 'detached' } as const;
+  const rule = {
+    kind: 'stale-read',
+    ms: luck.from(30, 150) * 1000,
+    chance: luck.fraction(),
+    forMs: 240_000,
+  } as const;
+  const at = (minutes: number) => from + minutes * 60_000 + luck.upTo(50_000);
+  return [
+    { at: from, do: 'fault', rule },
+    { at: at(0), do: 'set-aside', ...of, for: '2m' },
+    { at: at(1), do: 'take-back', ...of },
+    { at: at(2), do: 'set-aside', ...of, for: '2m' },
+    { at: at(3), do: 'take-back', ...of },
   ];
 };
 

@@ -44,4 +44,10 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
     ],
     rule: 'forgotten',
   },
+  {
+    name: 'believe an old read that an instance has its tag',
+    file: 'lib/aws/adopt.ts',
+    find: 'live.filter(keepsHash)',
+    replace: 'live.filter((it) => keepsHash(it) && it.tags[STACK_TAG] !== stack)',
+  },
 ];

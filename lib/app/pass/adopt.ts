@@ -17,11 +17,11 @@ export const adoptChosen = async (state: PassState): Promise<void> => {
   const { watch } = state.group;
   if (state.group.adopting.length === 0 || (watch !== 'watched' && watch !== 'destroying')) return;
   const { clock, instances, observes } = state.runtime;
-  if (!observes && !(await tagAsOurs(state))) return;
+  const seen = observes ? await instances.byIds(state.group.adopting) : await tagAsOurs(state);
+  if (state.group.adopting.length === 0) return;
   const { adopting, id } = state.group;
   const now = clock.now();
   const known = new Set((await state.runtime.store.instances(id)).map((record) => record.id));
-  const seen = await instances.byIds(adopting);
   const found = seen.filter((instance) => isLive(instance.state) && !known.has(instance.id));
   const records = found.map((instance) => adoptedRecord(state, instance, now));
   await saveRecords(state, records);
@@ -32,23 +32,20 @@ export const adoptChosen = async (state: PassState): Promise<void> => {
   // They stay chosen, and are tagged by the first pass that may.
   if (observes) return;
   const since = state.group.adoptingSince ?? now;
-  const unseen = adopting.filter(
-    (instance) => !known.has(instance) && !seen.some((shown) => shown.id === instance),
-  );
+  const unseen = adopting.filter((instance) => !seen.some((shown) => shown.id === instance));
   const left = now - since < OLDEST_READ_MS ? unseen : [];
   await saveGroup(state, { adopting: left, adoptingSince: left.length > 0 ? since : undefined }, true);
 };
 
 /**
- * Tags what was chosen. When one of them has another owner by now, the others are still ours to take. @returns whether
- * anything is left to take over.
+ * Tags what was chosen. When one of them has another owner by now, the others are still ours to take. @returns those that
+ * EC2 showed to that call: another read might show one more, which has no tag.
  */
-const tagAsOurs = async (state: PassState): Promise<boolean> => {
+const tagAsOurs = async (state: PassState): Promise<readonly InstanceDescription[]> => {
   const { adopting, id } = state.group;
   const { clock, instances, stack } = state.runtime;
   try {
-    await instances.adopt(adopting, state.revision.spec.configHash);
-    return true;
+    return await instances.adopt(adopting, state.revision.spec.configHash);
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
     await tell(state.runtime, [
@@ -63,14 +60,17 @@ const tagAsOurs = async (state: PassState): Promise<boolean> => {
   }
 };
 
-const keepOthers = async (state: PassState, lost: readonly InstanceDescription[]): Promise<boolean> => {
+const keepOthers = async (
+  state: PassState,
+  lost: readonly InstanceDescription[],
+): Promise<readonly InstanceDescription[]> => {
   const left = state.group.adopting.filter((chosen) => !lost.some((instance) => instance.id === chosen));
   await saveGroup(
     state,
     { adopting: left, adoptingSince: left.length > 0 ? state.group.adoptingSince : undefined },
     true,
   );
-  return left.length > 0 ? tagAsOurs(state) : false;
+  return left.length > 0 ? tagAsOurs(state) : [];
 };
 
 const adoptedEvent = ({ group, runtime }: PassState, { id }: InstanceRecord, now: Instant): GroupEvent =>

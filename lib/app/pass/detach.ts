@@ -1,7 +1,8 @@
 import { RefusedError } from '../../core/errors.js';
 import { freezeInForce } from '../../core/freeze.js';
 import { groupEvent } from '../../core/group-event.js';
-import { isLive } from '../../core/instance.js';
+import { type InstanceState, isLive } from '../../core/instance.js';
+import { goneFrom } from '../../core/plan/timers.js';
 import { ASIDE_FOR_MS, type SetAside } from '../../core/set-aside.js';
 import { readTargetGroups } from '../health/read-target-groups.js';
 import { tell } from '../tell.js';
@@ -9,7 +10,7 @@ import { mayConnect } from './deregister.js';
 import { type PassState, saveGroup } from './pass-state.js';
 
 /**
- * Lets go who is to be detached, once its connections have ended. It is told first, then it loses our tag, then it is off the
+ * Lets go who is to be detached, once its connections have ended. It loses our tag, then that is told, then it is off the
  * record: whoever dies in between leaves a member, and the next pass goes on. @throws {ConflictError} when a user has
  * commanded otherwise meanwhile.
  */
@@ -24,15 +25,14 @@ export const detachMembers = async (state: PassState): Promise<void> => {
     detached.filter(({ since, left }) => since !== undefined && !left),
     now,
   );
-  if (leaving.length > 0) {
+  const left = leaving.length === 0 ? [] : await released(state, leaving);
+  if (left.length > 0) {
     const tellOf = ({ instance, reason, since }: SetAside) =>
       groupEvent(since ?? now, 'instance.detached', group.id, `it runs on, and is no member: ${reason}`, {
         instance,
         what: `detached-${instance}`,
       });
-    await tell(runtime, leaving.map(tellOf));
-    const left = await released(state, leaving);
-    if (left.length === 0) return;
+    await tell(runtime, left.map(tellOf));
     const aside = (group.aside ?? []).map((it) => (left.includes(it) ? { ...it, left: true as const } : it));
     await saveGroup(state, { aside }, true);
   }
@@ -91,6 +91,7 @@ const remind = async (state: PassState, now: number): Promise<void> => {
   const due = aside.filter(({ left, until }) => left && now >= until);
   if (due.length === 0) return;
   const shown = await state.runtime.instances.byIds(due.map(({ instance }) => instance));
+  const states = new Map(shown.map((it) => [it.id, it.state]));
   const live = new Set(shown.filter((it) => isLive(it.state)).map((it) => it.id));
   await tell(
     state.runtime,
@@ -109,8 +110,16 @@ const remind = async (state: PassState, now: number): Promise<void> => {
         ),
       ),
   );
-  const next = aside
-    .filter((it) => !due.includes(it) || live.has(it.instance))
-    .map((it) => (due.includes(it) ? { ...it, until: now + ASIDE_FOR_MS } : it));
+  const next = aside.flatMap((it) => (due.includes(it) ? afterLook(it, states.get(it.instance), now) : it));
   await saveGroup(state, { aside: next.length === 0 ? undefined : next }, true);
+};
+
+/** Whoever is forgotten can be adopted again, so its end is proved as that of a member is: one read without it is not enough. */
+const afterLook = (
+  { unseen, ...entry }: SetAside,
+  state: InstanceState | undefined,
+  now: number,
+): readonly SetAside[] => {
+  if (state !== undefined) return isLive(state) ? [{ ...entry, until: now + ASIDE_FOR_MS }] : [];
+  return unseen ? [] : [{ ...entry, unseen: true, until: goneFrom({ launchedAt: entry.at }, now) }];
 };

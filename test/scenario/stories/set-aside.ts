@@ -206,6 +206,65 @@ export const detaching = () =>
       expect(world.cloud.elb.targets(arn).filter(({ state }) => state === 'healthy')).toHaveLength(2);
     });
 
+    const detachedFirst = async (world: World, For = '30m') => {
+      const [first = ''] = await settled(world, 2);
+      await world.advance(600);
+      await set(world, 'detached', first, For);
+      await world.until('it has left', isWhole(world), 600);
+      return first;
+    };
+    const takeBack = (world: World, Instance: string) =>
+      world.api('Group.TakeBack', { ID, Instance, As: 'detached' });
+
+    scenario('it gets its tag back though reads still show it with one', async (world) => {
+      const first = await detachedFirst(world);
+      world.faults.add({ kind: 'read-lag', ms: 180_000, forMs: 10_000 });
+      await takeBack(world, first);
+      await world.advance(5);
+      expect(ownerOf(world, first)).toBe('holdfast-a');
+    });
+
+    scenario('it loses its tag again though reads still show it without one', async (world) => {
+      const first = await detachedFirst(world);
+      await world.advance(300);
+      await world.api('Group.SetSize', { ID, Size: 3 });
+      await takeBack(world, first);
+      await world.advance(60);
+      const lags = once(
+        world,
+        ({ operation, input }) => operation === 'DescribeInstances' && JSON.stringify(input).includes(first),
+        () => world.faults.add({ kind: 'read-lag', ms: 180_000, forMs: 10_000 }),
+      );
+      await set(world, 'detached', first);
+      await world.advance(600);
+      expect(lags()).toBe(true);
+      expect((await world.record(ID)).aside).toMatchObject([{ instance: first, left: true }]);
+      expect(ownerOf(world, first)).toBeUndefined();
+    });
+
+    scenario('it is not forgotten because one read does not show it', async (world) => {
+      const [first = ''] = await settled(world, 2);
+      const { Until } = await set(world, 'detached', first, '2m');
+      await world.until('it has left', isWhole(world), 100);
+      await world.advance((Date.parse(Until) - world.now()) / 1000 - 1);
+      world.faults.add({ kind: 'read-lag', ms: 280_000, forMs: 10_000 });
+      await world.advance(600);
+      await world.commit(cattle(ID, 3));
+      await world.advance(60);
+      expect(ownerOf(world, first)).toBeUndefined();
+      expect(await told(world, 'instance.detached')).toHaveLength(2);
+    });
+
+    scenario('it is not called detached before its tag is off', async (world) => {
+      const [first = ''] = await settled(world, 2);
+      world.faults.add({ kind: 'throttle', service: 'EC2', operation: 'DeleteTags', forMs: 120_000 });
+      await set(world, 'detached', first);
+      await world.advance(100);
+      expect(await told(world, 'instance.detached')).toEqual([]);
+      await world.until('it has left', isWhole(world), 600);
+      expect(await told(world, 'instance.detached')).toHaveLength(1);
+    });
+
     for (const operation of [
       'DeregisterTargets',
       'DeleteTags',
