@@ -3,7 +3,7 @@ import { type IRole, Policy, PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IKey } from 'aws-cdk-lib/aws-kms';
 import { EventSourceMapping, type Function as LambdaFunction, RecursiveLoop } from 'aws-cdk-lib/aws-lambda';
 import { Construct } from 'constructs';
-import { RECONCILE_CONCURRENCY } from '../core/deployment.js';
+import { RECONCILE_CONCURRENCY, TABLE_KEYS } from '../core/deployment.js';
 import { inLine } from './ec2-calls.js';
 import type { Foundation } from './foundation.js';
 import { HoldfastFunction } from './holdfast-function.js';
@@ -31,6 +31,7 @@ import {
   groupAlarms,
   IMAGE_WILDCARD,
   LOADS_WILDCARD,
+  onIndex,
   onTable,
   publishEvents,
   readImageParameters,
@@ -68,6 +69,7 @@ export class Reconcile extends Construct {
       recursiveLoop: RecursiveLoop.ALLOW,
       statements: [
         onTable(foundation, 'BatchWriteItem', 'DeleteItem', 'GetItem', 'PutItem', 'Query', 'UpdateItem'),
+        onIndex(foundation, TABLE_KEYS.instanceIndex),
         takeWakes(foundation),
         wake(foundation),
         describeEc2(

@@ -1,13 +1,14 @@
 import type { ClusterView } from '../../core/cluster.js';
 import type { GroupRecord } from '../../core/group-record.js';
 import type { GroupSpec, Revision } from '../../core/group-spec.js';
+import type { InstanceId } from '../../core/ids.js';
 import { type InstanceRecord, isLive, isPresent } from '../../core/instance.js';
 import { placesWithData } from '../../core/returning.js';
 import type { ClusterPlace } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
 import { flavorContext } from './ask-flavor.js';
 
-type Asking = Pick<Runtime, 'clusters' | 'flavors' | 'instances' | 'stack'>;
+type Asking = Pick<Runtime, 'clusters' | 'flavors' | 'instances' | 'stack' | 'store'>;
 
 type Knowing = Pick<Runtime, 'flavors' | 'stack'>;
 
@@ -26,6 +27,20 @@ export const foundingPath = (runtime: Knowing, revision: Revision): string | und
 /** Addresses of the members that its cluster had before the group joined it. */
 export const oldMembers = ({ flavors }: Pick<Runtime, 'flavors'>, { flavor }: GroupSpec): readonly string[] =>
   flavors.find(flavor.plugin)?.joins?.(flavor.properties) ?? [];
+
+/** A read may be older than the launch of a member of another group. So where EC2 does not show one, its record decides. */
+export const isAnyAlive = async (
+  { instances, store }: Pick<Runtime, 'instances' | 'store'>,
+  ids: readonly InstanceId[],
+): Promise<boolean> => {
+  const shown = ids.length === 0 ? [] : await instances.byIds(ids);
+  if (shown.some(({ state }) => isLive(state))) return true;
+  for (const id of ids.filter((asked) => !shown.some((it) => it.id === asked))) {
+    const found = await store.findInstance(id);
+    if (found !== undefined && isPresent(found.record)) return true;
+  }
+  return false;
+};
 
 /**
  * The view of a cluster of which nobody is left: it was founded, its founder and all who spoke for it have ended, and the
@@ -51,8 +66,7 @@ export const viewWhenAllEnded = async (
   if (!founded || founder === undefined) return view;
   const known = [...new Set([founder, ...(await runtime.clusters.speakers(path))])];
   if (present.some(({ id }) => known.includes(id))) return view;
-  const shown = await runtime.instances.byIds(known);
-  if (shown.some(({ state }) => isLive(state))) return view;
+  if (await isAnyAlive(runtime, known)) return view;
   return {
     kind: 'lost',
     reason: 'all members that formed the cluster have ended, and new members wait to join it',

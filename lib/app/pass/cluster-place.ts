@@ -1,7 +1,7 @@
 import { groupEvent } from '../../core/group-event.js';
-import { type InstanceRecord, isLive } from '../../core/instance.js';
+import type { InstanceRecord } from '../../core/instance.js';
 import type { ClusterPlace } from '../../ports/flavor.js';
-import { clusterPlace } from '../health/ended-cluster.js';
+import { clusterPlace, isAnyAlive } from '../health/ended-cluster.js';
 import { tell } from '../tell.js';
 import type { PassState } from './pass-state.js';
 
@@ -40,10 +40,9 @@ export const watchFounding = async (state: PassState): Promise<void> => {
 export const leaveCluster = async (state: PassState): Promise<void> => {
   const place = placeOf(state);
   if (place === undefined) return;
-  const { clusters, instances } = state.runtime;
+  const { clusters } = state.runtime;
   const own = new Set(state.records.map(({ id }) => id));
   await clusters.forget(place.path, [...own]);
   const others = (await clusters.speakers(place.path)).filter((id) => !own.has(id));
-  const shown = others.length === 0 ? [] : await instances.byIds(others);
-  if (!shown.some(({ state: seen }) => isLive(seen))) await clusters.remove(place.path);
+  if (!(await isAnyAlive(state.runtime, others))) await clusters.remove(place.path);
 };

@@ -3,6 +3,7 @@ import { scenario } from '../../support/scenario.js';
 import { cattle } from '../../support/scenario-specs.js';
 import { whatStays } from '../../support/what-stays.js';
 import type { World } from '../../support/world.js';
+import { once } from './at-a-call.js';
 
 const ofSwarm = (role: 'manager' | 'worker', size: number, image = 'ami-0abc') =>
   cattle(`${role}s`, size, {
@@ -104,6 +105,30 @@ export const secrecyScenarios = () =>
         await world.commit(ofSwarm('manager', 1));
         await world.settle('managers', 1800);
         for (const token of first) expect(tokensNow(world)).not.toContain(token);
+      },
+      { models: true, alone: true },
+    );
+
+    scenario(
+      'they stay with a new group of managers that reads do not show yet',
+      async (world) => {
+        await world.commit(ofSwarm('manager', 1));
+        await world.settle('managers', 1800);
+        const first = tokensNow(world);
+        await world.commit({ ...ofSwarm('manager', 3), ID: 'successors' });
+        await world.settle('successors', 1800);
+        const lags = once(
+          world,
+          (call) => call.function === 'reconcile' && call.operation.startsWith('DeleteParameter'),
+          () => world.faults.add({ kind: 'read-lag', ms: 290_000, forMs: 1_000 }),
+        );
+        await world.api('Group.Destroy', { ID: 'managers' });
+        await world.until(
+          'the managers are gone',
+          async () => (await world.record('managers')).watch === 'destroyed',
+        );
+        expect(lags()).toBe(true);
+        expect(tokensNow(world)).toEqual(first);
       },
       { models: true, alone: true },
     );
