@@ -15,7 +15,7 @@ import { drainSteps, drainTask } from './drain-task.js';
 import { askBeforeEnd, followHook, waitedNews } from './follow-hooks.js';
 import { hasTimeFor, type PassState, rollingOf, saveGroup } from './pass-state.js';
 import { readCommands } from './read-commands.js';
-import { nodeFor } from './run-task.js';
+import { lostNodes, nodeFor } from './run-task.js';
 
 /** A pass waits this long for drains that run, so that a short one costs no second look at EC2 (protocol rule 35). */
 const MOST_WAIT_MS = 10_000;
@@ -28,6 +28,7 @@ const POLL_MS = 1_000;
  */
 export const pollDrains = async (state: PassState): Promise<void> => {
   const { clock } = state.runtime;
+  state.lostNodes = await lostNodes(state);
   for (const start = clock.now(); ; ) {
     const running = await lookAtDrains(state);
     const waits = running && clock.now() + POLL_MS <= start + MOST_WAIT_MS && hasTimeFor(state, 30_000);
@@ -116,7 +117,7 @@ const lookAtStep = async (state: PassState, order: DrainOrder): Promise<DrainOrd
       if (late) return over('its drain took too long', !drainTask(state, order)?.mayBeLate);
       const { commandId, node, ...again } = order;
       const answer = await shell.read(commandId, node ?? order.instance);
-      if (answer.kind === 'running') return order;
+      if (answer.kind === 'running') return node !== undefined && state.lostNodes?.has(node) ? again : order;
       // Another node can say it as well, and the same one what it never heard.
       if (answer.kind === 'failed' && (node !== undefined || answer.undelivered)) return again;
       if (answer.kind === 'failed') return over(`its drain failed: ${answer.reason}`, true);

@@ -1,5 +1,5 @@
 import type { InstanceId } from '../../core/ids.js';
-import type { InstanceRecord } from '../../core/instance.js';
+import { type InstanceRecord, isPresent, isUp } from '../../core/instance.js';
 import type { NodeTask } from '../../ports/flavor.js';
 import type { NodeAnswer } from '../../ports/node-shell.js';
 import type { PassState } from './pass-state.js';
@@ -19,6 +19,22 @@ export const nodeFor = async (
   if (wanted.length === 0) return undefined;
   const online = await state.runtime.shell.online(wanted);
   return wanted.find((id) => online.has(id));
+};
+
+/**
+ * Nodes that were sent the drain of another member, and have stopped or ended since. Systems Manager may call such a command
+ * in progress until it times out. EC2 is asked about nodes of other groups.
+ */
+export const lostNodes = async ({ runtime, group, records }: PassState): Promise<ReadonlySet<InstanceId>> => {
+  const nodes = new Set(group.orders.flatMap((order) => (order.kind === 'drain' ? (order.node ?? []) : [])));
+  const own = records.filter(({ id }) => nodes.has(id));
+  const others = [...nodes].filter((node) => !own.some(({ id }) => id === node));
+  const shown = others.length === 0 ? [] : await runtime.instances.byIds(others);
+  const lost = [
+    ...own.filter((it) => !isPresent(it)),
+    ...[...own, ...shown].filter(({ state }) => !isUp(state)),
+  ];
+  return new Set(lost.map(({ id }) => id));
 };
 
 const POLL_MS = 500;

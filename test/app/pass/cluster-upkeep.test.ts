@@ -239,6 +239,40 @@ describe('a drain by another member', () => {
     expect(orders()).toEqual(['destroy']);
   });
 
+  it.each(['stopped', 'shutting-down'] as const)(
+    'is sent to another member when the first one is %s, though its command is called in progress',
+    async (lost) => {
+      const { state, shell, run, orders } = await draining();
+      shell.answer = (_, id) => (id === 'i-1' ? { kind: 'running' } : done());
+      await run(pollDrains);
+      await run(pollDrains);
+      expect(shell.sent, 'while it runs').toHaveLength(1);
+      state.records = state.records.map((it) => (it.id === 'i-1' ? { ...it, state: lost } : it));
+      await run(pollDrains);
+      await run(pollDrains);
+      expect(shell.sent.map(({ ids }) => ids.join())).toEqual(['i-1', 'i-4']);
+      expect(orders()).toEqual(['destroy']);
+    },
+  );
+
+  it('is sent again when it ran on a node of another group, which EC2 shows as ended', async () => {
+    const { cloud, state, shell, run, orders } = await draining();
+    const node = instanceId(cloud.ec2.others.launchForeign({ tags: {} }));
+    state.group = await state.runtime.store.update(
+      WEB,
+      { orders: [{ ...drainOrder('i-2'), commandId: '9', node }] },
+      { fence: state.group.fence },
+    );
+    shell.answer = (_, id) => (id === node ? { kind: 'running' } : done());
+    await run(pollDrains);
+    await run(pollDrains);
+    expect(shell.sent, 'while it runs').toEqual([]);
+    cloud.ec2.others.terminate(node);
+    await run(pollDrains);
+    await run(pollDrains);
+    expect([shell.sent.length, orders()]).toEqual([1, ['destroy']]);
+  });
+
   it.each([
     ['ends the instance when it fails while the list is read', true, ['destroy']],
     ['keeps the instance when it fails while the list cannot be read', false, []],
