@@ -33,13 +33,14 @@ export const close = async (world: SimulatedWorld): Promise<void> => {
   // What was under way is killed by its own deadline, and its lease runs out.
   await clock.advance(3 * MINUTE_MS);
   findChecksAgain(world);
+  restoreVolumes(world);
   for (const command of closingCommands(world))
     await insist(
       world,
       command.plane,
       requestOf(command, () => ''),
     );
-  await mendVolumes(world);
+  await forgetLostVolumes(world);
   const from = clock.now();
   for (let quiet = 0; quiet < QUIET_LOOKS; ) {
     await clock.advance(MINUTE_MS / 2);
@@ -177,11 +178,14 @@ const untagStrangers = ({ cloud: { ec2 } }: SimulatedWorld, refusal: string): vo
       ec2.others.untag(id, ['infrakit.group']);
 };
 
-/** People restore what reads as zeros, and give up what is lost. */
-const mendVolumes = async (world: SimulatedWorld): Promise<void> => {
-  const { ec2 } = world.cloud;
+/** People restore what reads as zeros. */
+const restoreVolumes = ({ cloud: { ec2 } }: SimulatedWorld): void => {
   for (const { id, holds, formats, state } of ec2.volumes())
     if (holds === 'zeros' && formats > 0 && state !== 'deleted') ec2.others.writeVolume(id, 'data');
+};
+
+const forgetLostVolumes = async (world: SimulatedWorld): Promise<void> => {
+  const { ec2 } = world.cloud;
   for (const plane of Object.values(world.planes))
     for (const { id: ID, volumes = [] } of plane.table.groups.values())
       for (const { id: Volume } of volumes) {

@@ -52,8 +52,10 @@ export const findAdoption = async (
     .filter((it) => before?.watch !== 'watched' || isUnowned(it) || isMissing(it, before, members, places));
   const declared = declaredSize(allocation);
   const serving = adopted.filter(({ tags }) => tags[WARM_TAG] === undefined);
-  if (serving.length > 0 && serving.length + members.length > declared)
-    throw tooMany(group, serving, members.length, declared);
+  // A pet whose place is no longer declared goes anyway.
+  const staying = members.filter(({ logicalId }) => places?.some((place) => place === logicalId) ?? true);
+  if (serving.length > 0 && serving.length + staying.length > declared)
+    throw tooMany(group, serving, staying.length, declared);
   if (places !== undefined) requirePlaces(group, adopted, members, places);
   const current: readonly (string | undefined)[] = [spec.configHash, BOOTSTRAP_HASH];
   const others = serving.filter((instance) => !current.includes(instance.tags[CONFIG_HASH_TAG]));

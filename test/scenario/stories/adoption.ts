@@ -159,4 +159,20 @@ export const adoption = () =>
       expect(idsOf(world, 'db')).toEqual(before);
       expect((await world.record('db')).orders).toEqual([]);
     });
+
+    scenario('it finds such a pet also by a commit that gives up the places of the others', async (world) => {
+      const alone = pets('db', PET_ADDRESSES.slice(0, 1));
+      await world.commit(alone);
+      await world.settle('db');
+      const [lost = ''] = idsOf(world, 'db');
+      await world.api('Group.Unwatch', { ID: 'db' });
+      await world.until('it is free', async () => (await world.record('db')).watch === 'free', 120);
+      world.others.untag(lost, ['infrakit.group']);
+      await world.commit(pets('db', PET_ADDRESSES));
+      await world.advance(180);
+      world.others.tag(lost, { 'infrakit.group': 'db' });
+      expect((await world.commit(alone, { Confirm: true })).Plan).toContain('Adopting 1 instance');
+      await world.settle('db');
+      expect(idsOf(world, 'db')).toEqual([lost]);
+    });
   });
