@@ -102,6 +102,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   warm: undefined,
   drawn: undefined,
   drawnAt: undefined,
+  afterRestart: undefined,
 };
 
 /**

@@ -193,7 +193,10 @@ export interface InForce {
   readonly rollsSince?: number | undefined;
 }
 
-type Compared = Pick<InstanceRecord, 'configHash' | 'launchedAt' | 'drawnAt' | 'adoptedUnder'>;
+type Compared = Pick<
+  InstanceRecord,
+  'configHash' | 'launchedAt' | 'drawnAt' | 'afterRestart' | 'adoptedUnder'
+>;
 
 /** Of another config, or launched before a restart was asked for; and not adopted so. */
 export const isOutdated = (member: Compared, declared: InForce): boolean =>
@@ -203,9 +206,12 @@ export const isOutdated = (member: Compared, declared: InForce): boolean =>
 export const isAdoptedAsIs = (member: Compared, declared: InForce): boolean =>
   isOther(member, declared) && isAsAdopted(member, declared);
 
-const isOther = (member: Compared, { configHash, restartBefore }: InForce): boolean =>
+/** EC2's clock may be behind the one that stamped a restart. So what was ordered after it is known by its mark. */
+export const isOther = (member: Compared, { configHash, restartBefore }: InForce): boolean =>
   member.configHash !== configHash ||
-  (restartBefore !== undefined && (member.drawnAt ?? member.launchedAt) < restartBefore);
+  (restartBefore !== undefined &&
+    member.afterRestart !== restartBefore &&
+    (member.drawnAt ?? member.launchedAt) < restartBefore);
 
 const isAsAdopted = ({ adoptedUnder }: Compared, { rolls, rollsSince = 0 }: InForce): boolean =>
   rolls === false || (adoptedUnder !== undefined && adoptedUnder >= rollsSince);

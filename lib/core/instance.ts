@@ -181,6 +181,8 @@ export interface InstanceRecord {
   readonly drawn?: true;
   /** When its start was ordered. EC2 started it between then and `launchedAt`. */
   readonly drawnAt?: Instant;
+  /** The group's `restartBefore` when its launch was ordered: that restart is not meant for it, whatever EC2's clock says. */
+  readonly afterRestart?: Instant;
 }
 
 /** Where the answer to each hook stands in a record. */

@@ -1,4 +1,4 @@
-import type { InstanceId, Instant, OrderId, RolloutId } from './ids.js';
+import type { InstanceId, Instant, OrderId } from './ids.js';
 import { configHash, logicalId } from './ids.js';
 import {
   type InstanceDescription,
@@ -7,7 +7,7 @@ import {
   isLive,
   isUp,
 } from './instance.js';
-import { type ClosedToken, endingInstances, type Order } from './order.js';
+import { type ClosedToken, endingInstances, type LaunchOrder, marksOf, type Order } from './order.js';
 import { goneFrom } from './plan/timers.js';
 import { CONFIG_HASH_TAG, GROUP_TAG, LOGICAL_ID_TAG, STACK_TAG } from './tags.js';
 import { preparedBy, warmOf } from './warm.js';
@@ -66,14 +66,10 @@ export const mergeObservation = (
   const strangers = seen.listed.filter((description) => !known.has(description.id));
   const ours = tokensOf(claims);
   const isClaimed = ({ token }: InstanceDescription) => token !== undefined && ours.has(token);
-  const provingOf = ({ token }: InstanceDescription) => {
-    const proving = token === undefined ? undefined : ours.get(token);
-    return proving === undefined ? {} : { proving };
-  };
-  const added = strangers.filter(isClaimed).map((description) => ({
-    ...recordOf(description, false, now),
-    ...provingOf(description),
-  }));
+  const added = strangers.flatMap((description) => {
+    const order = description.token === undefined ? undefined : ours.get(description.token);
+    return order === undefined ? [] : [{ ...recordOf(description, false, now), ...marksOf(order) }];
+  });
   const foreign = strangers
     .filter((description) => !isClaimed(description))
     .map((description) => description.id)
@@ -83,10 +79,10 @@ export const mergeObservation = (
 };
 
 /** An instance under one of these is a member, however late it turns up, and of the rollout that launched it. */
-const tokensOf = ({ orders, closedTokens }: Claims): ReadonlyMap<OrderId, RolloutId | undefined> =>
-  new Map([
-    ...closedTokens.map((closed) => [closed.token, closed.rollout] as const),
-    ...orders.flatMap((order) => (order.kind === 'launch' ? [[order.id, order.rollout] as const] : [])),
+const tokensOf = ({ orders, closedTokens }: Claims): ReadonlyMap<OrderId, LaunchOrder | ClosedToken> =>
+  new Map<OrderId, LaunchOrder | ClosedToken>([
+    ...closedTokens.map((closed) => [closed.token, closed] as const),
+    ...orders.flatMap((order) => (order.kind === 'launch' ? [[order.id, order] as const] : [])),
   ]);
 
 /** What EC2 said was ending stays gone. What was merely absent and is listed again is a member again, unasked as yet. */

@@ -21,6 +21,8 @@ export interface LaunchOrder {
   readonly slot?: LogicalId;
   /** The rollout whose health checks have to prove what it launches. */
   readonly rollout?: RolloutId;
+  /** As of an instance: the restart that was in force when it was written. */
+  readonly afterRestart?: Instant;
   readonly configHash?: ConfigHash;
   readonly at: Instant;
   /**
@@ -108,7 +110,17 @@ export interface ClosedToken {
   readonly at: Instant;
   readonly slot?: LogicalId;
   readonly rollout?: RolloutId;
+  readonly afterRestart?: Instant;
 }
+
+/** What an instance has on record from the order that launched it. */
+export const marksOf = ({
+  rollout,
+  afterRestart,
+}: LaunchOrder | ClosedToken): { readonly proving?: RolloutId; readonly afterRestart?: Instant } => ({
+  ...(rollout === undefined ? {} : { proving: rollout }),
+  ...(afterRestart === undefined ? {} : { afterRestart }),
+});
 
 /** How long a closed token is kept: EC2 shows what it launched within minutes. */
 export const TOKEN_KEPT_MS = 3_600_000;

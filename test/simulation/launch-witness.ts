@@ -16,6 +16,10 @@ interface Parts {
 
 /** A ceiling holds on for what was ordered under it. */
 const ORDERED_MS = 900_000;
+/** Less than the shortest grace of any story. */
+const YOUNG_MS = 20_000;
+/** Clocks of functions differ by up to so much. */
+const SKEW_MS = 5_000;
 
 /** Looks at every instance that EC2 starts, at the moment that it does. */
 export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): void => {
@@ -27,6 +31,14 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
     return inForce.flatMap(
       ({ specHash }) => plane.table.specs.get(`spec ${specHash} of group "${group}"`)?.value.properties ?? [],
     );
+  };
+  /** Instances that were terminated before they could fail, since about the last commit. */
+  const wastedLaunches = ({ stack, table }: Plane, group: string): number => {
+    const from = (table.groups.get(group)?.history[0]?.at ?? 0) - SKEW_MS;
+    return truth
+      .shown(stack, group, ORDERED_MS)
+      .filter(({ launchedAt, endedBy }) => launchedAt >= from && endedBy === 'api')
+      .filter(({ launchedAt, endedAt = launchedAt }) => endedAt - launchedAt < YOUNG_MS).length;
   };
   cloud.ec2.books.onChange((entry, before) => {
     if (before === undefined || before.state !== entry.state)
@@ -72,5 +84,7 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
     const ceiling = Math.max(0, ...declared.map(highestCeiling));
     if (live > ceiling)
       blame('ceiling', `${name}: ${live} live at the launch of ${entry.id}, at most ${ceiling}`);
+    const wasted = wastedLaunches(plane, group);
+    if (wasted > 2 * ceiling) blame('churn', `${name}: ${wasted} were terminated right after their launch`);
   });
 };

@@ -10,6 +10,7 @@ export interface Violation {
 export const RULES = {
   slot: 'never two live instances for one place of a pet',
   ceiling: 'never more instances than declared and the surge',
+  churn: 'instances are not launched and terminated again and again',
   token: 'never more instances by one order than it asked for',
   ledger: 'never a launch or an end without an order on the ledger',
   stranger: 'nothing that is not ours is touched',

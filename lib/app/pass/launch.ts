@@ -12,7 +12,7 @@ import type { NoRoom } from '../../core/group-record.js';
 import type { Instant, OrderId } from '../../core/ids.js';
 import { type InstanceDescription, isPresent } from '../../core/instance.js';
 import { recordOf } from '../../core/merge-observation.js';
-import { type ClosedToken, type LaunchOrder, type Order, TOKEN_KEPT_MS } from '../../core/order.js';
+import { type ClosedToken, type LaunchOrder, marksOf, type Order, TOKEN_KEPT_MS } from '../../core/order.js';
 import { failedAgain, NO_BACKOFF } from '../../core/plan/launch-backoff.js';
 import { NO_ROOM_MS } from '../../core/plan/placement.js';
 import type { GroupChange } from '../../ports/group-store.js';
@@ -227,7 +227,7 @@ const welcome = async (
     .filter((instance) => !known.has(instance.id))
     .map((instance) => ({
       ...recordOf(instance, false, now),
-      ...(order.rollout === undefined ? {} : { proving: order.rollout }),
+      ...marksOf(order),
     }));
   await saveRecords(state, fresh);
   await tell(
@@ -249,6 +249,7 @@ const closedToken = (order: LaunchOrder, at: Instant): ClosedToken => ({
   at,
   ...(order.slot ? { slot: order.slot } : {}),
   ...(order.rollout ? { rollout: order.rollout } : {}),
+  ...(order.afterRestart ? { afterRestart: order.afterRestart } : {}),
 });
 
 /** A quota becomes free when instances end, this group's own among them, so it is asked for again as a full pool is. */

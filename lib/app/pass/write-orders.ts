@@ -147,6 +147,7 @@ const launchOrder = async (
   launches.set(key, launch);
   const rollout = action.steady || action.warm ? undefined : rollingOf(state);
   const { subnet, zone, instanceType, market } = action;
+  const afterRestart = state.group.restartBefore;
   return {
     kind: 'launch',
     id: orderId(state.runtime.random.id()),
@@ -158,6 +159,7 @@ const launchOrder = async (
     ...(market === undefined ? {} : { market }),
     ...(slot === undefined ? {} : { slot }),
     ...(rollout === undefined ? {} : { rollout: rollout.id }),
+    ...(afterRestart === undefined ? {} : { afterRestart }),
     ...(action.warm ? { warm: true } : {}),
     configHash: revision.spec.configHash,
     at: state.runtime.clock.now(),

@@ -1,3 +1,4 @@
+import { isOther } from '../classify.js';
 import type { GroupRecord, NoRoom } from '../group-record.js';
 import type { ConfigHash, InstanceId, Instant } from '../ids.js';
 import type { InstanceRecord } from '../instance.js';
@@ -6,12 +7,6 @@ import type { Action } from '../plan.js';
 /** It can be started now. */
 export const isReady = ({ warm, state, absentSince, untagged }: InstanceRecord): boolean =>
   warm === 'ready' && state === 'stopped' && absentSince === undefined && !untagged;
-
-/** Of another config, or launched before a restart was asked for: it is never started. */
-export const isStale = (
-  { configHash, launchedAt }: InstanceRecord,
-  { configHash: wanted, restartBefore }: Pick<GroupRecord, 'configHash' | 'restartBefore'>,
-): boolean => configHash !== wanted || (restartBefore !== undefined && launchedAt < restartBefore);
 
 /**
  * Starts warm members in the place of launches, for as long as there are any of the very config; of those in the zone that the launch was for
@@ -51,7 +46,7 @@ export const drawWarm = (
 };
 
 const isOf = (member: InstanceRecord, group: GroupRecord, steady: ConfigHash | undefined): boolean =>
-  steady === undefined ? !isStale(member, group) : member.configHash === steady;
+  steady === undefined ? !isOther(member, group) : member.configHash === steady;
 
 const oldestFirst = (a: InstanceRecord, b: InstanceRecord): number =>
   a.launchedAt - b.launchedAt || (a.id < b.id ? -1 : 1);

@@ -13,14 +13,16 @@ export const outdatedToReplace = (
   situation: Situation,
   present: readonly Classified[],
 ): readonly Classified[] => {
-  const { roll, budget, spec } = situation;
+  const { roll, budget, spec, members, zones } = situation;
   if (roll === undefined || roll.hold !== undefined || !isReplacing(roll.rollout)) return [];
   const size = sizeOf(situation);
   const outdated = present.filter((entry) => entry.outdated && hasDeclaredPlace(situation, entry));
-  // Every place that holds no outdated member is, or is going to be, an up-to-date one's.
-  const allowed = roll.cap - (size - outdated.length - roll.outdatedOnOrder);
+  // Every place that holds no outdated member is, or is going to be, an up-to-date one's. Up-to-date members that leave a zone
+  // count too, as they do for launches: otherwise a place is freed that only the steady revision may fill, again and again.
+  const moving = members.filter((entry) => !entry.outdated && zones.leaving.has(entry.member.id)).length;
+  const allowed = roll.cap - (size - outdated.length - roll.outdatedOnOrder) - moving;
   if (allowed <= 0) return [];
-  const replaceable = outdated.filter(({ member }) => !situation.zones.irreplaceable.has(member.id));
+  const replaceable = outdated.filter(({ member }) => !zones.irreplaceable.has(member.id));
   const shown = replaceable.filter((entry) => entry.bucket !== 'absent' && entry.protection === undefined);
   // A group shrinks first: it is for the surplus to choose who goes.
   const most = budget.ceiling - size + declaredSize(spec.allocation);

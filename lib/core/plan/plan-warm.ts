@@ -1,3 +1,4 @@
+import { isOther } from '../classify.js';
 import { evacuationsNow } from '../evacuation.js';
 import { freezeInForce } from '../freeze.js';
 import type { Backoff, GroupRecord } from '../group-record.js';
@@ -7,7 +8,7 @@ import { type InstanceRecord, isPresent, isUp, stateReasonText } from '../instan
 import { endingInstances } from '../order.js';
 import type { Action, Plan, Undone } from '../plan.js';
 import { plural } from '../plural.js';
-import { drawWarm, isReady, isStale } from './draw-warm.js';
+import { drawWarm, isReady } from './draw-warm.js';
 import { failedAgain, isSinceFailure, NO_BACKOFF } from './launch-backoff.js';
 import { isForWarm } from './part-warm.js';
 import { openPools, spread } from './placement.js';
@@ -223,7 +224,7 @@ const whyEnded = (member: InstanceRecord, pool: Pool): string | undefined => {
   const named = group.destroying.find(({ instance }) => instance === member.id);
   if (named !== undefined) return named.reason;
   if (revision.spec.warm === undefined) return 'no warm members are declared any more';
-  return isStale(member, group) ? 'outdated, and warm: it serves nobody' : failureOf(member, pool);
+  return isOther(member, group) ? 'outdated, and warm: it serves nobody' : failureOf(member, pool);
 };
 
 const whyStopped = (member: InstanceRecord, { revision, now }: Pool): string | undefined => {
@@ -254,7 +255,7 @@ const backoffNow = ({ group, warm, now }: Pool, failed: readonly InstanceRecord[
     (member) => member.warm === 'ready' && isSinceFailure(before, member.healthSince, now),
   );
   const start = recovered || before.configHash !== group.configHash ? NO_BACKOFF : before;
-  const [first] = failed.filter((member) => !isStale(member, group)).sort((a, b) => (a.id < b.id ? -1 : 1));
+  const [first] = failed.filter((member) => !isOther(member, group)).sort((a, b) => (a.id < b.id ? -1 : 1));
   if (first === undefined) return start;
   return failedAgain(start, now, reasonOf(first), group.configHash);
 };

@@ -168,12 +168,11 @@ const hookLook = (ends: readonly Instant[], now: Instant): Instant => {
 };
 
 /** When a rollout's wait ends, its window changes or its deadline passes. */
-const rolloutTimes = ({ group, roll, spec, observed }: Situation): readonly (Instant | undefined)[] => {
-  if (roll === undefined || !isRolling(roll.rollout)) return [group.restartBefore];
+const rolloutTimes = ({ roll, spec, observed }: Situation): readonly (Instant | undefined)[] => {
+  if (roll === undefined || !isRolling(roll.rollout)) return [];
   const { waitUntil, resumedAt } = roll.rollout;
   const { deadlineSeconds } = spec.updating;
   return [
-    group.restartBefore,
     waitUntil,
     observed.window?.changesAt,
     deadlineSeconds === undefined ? undefined : resumedAt + deadlineSeconds * 1000,

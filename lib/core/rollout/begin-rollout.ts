@@ -34,7 +34,6 @@ export const beginRollout = (
     rollout !== undefined && isUnfinished ? supersededBy(rollout, group, revision, now) : undefined;
   const rolls = revision.spec.updating.strategy === 'rolling' && group.watch === 'watched';
   const outdated = facts.outdated + facts.outdatedUnderWay;
-  if (isAhead(group, now)) return rollout === undefined ? {} : { rollout };
   if (!rolls || freshId === undefined || outdated === 0) {
     const last = superseded ?? rollout;
     return last === undefined ? {} : { rollout: last };
@@ -44,10 +43,6 @@ export const beginRollout = (
     ...(superseded === undefined ? {} : { superseded }),
   };
 };
-
-/** The clock that stamped a restart runs ahead of this one: what was launched now would be outdated at once. */
-const isAhead = ({ restartBefore }: Pick<GroupRecord, 'restartBefore'>, now: Instant): boolean =>
-  restartBefore !== undefined && now < restartBefore;
 
 /** A restart asks for another one, though the config is the same; so does a config that comes back after another. */
 const leadsHere = (

@@ -1,13 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Evacuation } from '../../../lib/core/evacuation.js';
-import { logicalId, volumeId } from '../../../lib/core/ids.js';
+import { logicalId, specHash, volumeId } from '../../../lib/core/ids.js';
 import type { InstanceRecord } from '../../../lib/core/instance.js';
+import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import { asideFor } from '../../support/planner-aside.js';
 import {
   booting,
   destroyed,
   destroyOrder,
+  groupOf,
   HOUR,
   healthy,
   launched,
@@ -15,8 +17,12 @@ import {
   NOON,
   plan,
   reasonsFor,
+  revisionOf,
+  rolloutOf,
   unhealthy,
   unknown,
+  V1,
+  V2,
   whys,
   ZONES,
 } from '../../support/planner-samples.js';
@@ -149,5 +155,25 @@ describe('the plan of a group whose zone is evacuated', () => {
     expect(reasonsFor(plan(declared, spare, of('a')))).toEqual([
       'a is evacuated (half dead); 3 healthy, floor 3',
     ]);
+  });
+});
+
+describe('a rollout while a zone is evacuated', () => {
+  it('never replaces a member whose place only the steady revision may fill', () => {
+    const steady = { number: 1, specHash: specHash('s1'), configHash: V1 };
+    const rollout = rolloutOf({ phase: 'canary' });
+    const group = groupOf({ ...of('a'), configHash: V2, rolls: true, steady, rollout });
+    const canary = (zone: string) =>
+      booting('i-new', 10_000, { ...inZone(zone), configHash: V2, proving: rollout.id });
+    fc.assert(
+      fc.property(herd, fc.constantFrom('a', 'b'), ({ members }, zone) => {
+        const sized = { size: Math.max(1, members.length), pools: ZONES };
+        const observed = { members: [...members, canary(zone)], foreign: [], steady: revisionOf(sized) };
+        const { actions } = planGroup(group, revisionOf({ ...sized, hash: V2 }), observed, NOON);
+        const replaces = actions.some((it) => it.kind === 'destroy' && it.context === 'rolling_update');
+        expect(replaces && actions.some((it) => it.kind === 'launch' && it.steady)).toBe(false);
+      }),
+      { numRuns: 300, seed: 1 },
+    );
   });
 });

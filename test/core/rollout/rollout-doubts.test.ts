@@ -24,18 +24,22 @@ const three = [healthy('i-1'), healthy('i-2'), healthy('i-3')];
 const second = revisionOf({ hash: V2 });
 
 describe('a restart stamped by a clock that runs ahead', () => {
-  it('begins once that time has come, and then one rollout only', () => {
-    let group = groupOf({ configHash: V1, rolls: true, steady, restartBefore: NOON + 3 * SECOND });
-    const seen: (number | undefined)[] = [];
-    for (let index = 0; index < 8; index += 1) {
-      const now = NOON + index * SECOND;
-      const observed = { members: three, foreign: [], freshId: rolloutId(`r-${index}`) };
-      const plan = planGroup(group, { ...revisionOf(), number: 2 }, observed, now);
-      seen.push(plan.rollout?.number);
-      if (index === 0) expect(plan.lookAgainAt).toBe(NOON + 3 * SECOND);
-      if (plan.rollout !== undefined) group = { ...group, rollout: plan.rollout };
-    }
-    expect(seen).toEqual([undefined, undefined, undefined, 1, 1, 1, 1, 1]);
+  const restartBefore = NOON + 3 * SECOND;
+  const group = groupOf({ configHash: V1, rolls: true, steady, restartBefore });
+  const planWith = (young: ReturnType<typeof booting>) =>
+    planGroup(
+      group,
+      { ...revisionOf(), number: 2 },
+      { members: [...three.slice(1), young], foreign: [], freshId: rolloutId('r-1') },
+      NOON,
+    );
+
+  it('replaces nothing that was ordered after it, whatever its launch time', () => {
+    expect(destroyed(planWith(booting('i-4', 0, { afterRestart: restartBefore })))).toEqual([]);
+  });
+
+  it('replaces what was ordered after an earlier restart', () => {
+    expect(destroyed(planWith(booting('i-4', 0, { afterRestart: NOON - MINUTE })))).toEqual(['i-4']);
   });
 });
 
