@@ -8,6 +8,7 @@ import type { Step, Story, Wanted } from './story.js';
 const ONE_IN = 61;
 const REST = 45;
 
+const KINDS = ['etcd', 'zookeeper', 'mysql'] as const;
 const OLD = { plane: 'one', group: 'old' } as const;
 const NEW = { plane: 'one', group: 'joins' } as const;
 /** By then the old cluster serves, and nobody manages it. */
@@ -17,18 +18,17 @@ const JOINS_AT = 240_000;
 export const joinStory = (seed: number): Story | undefined => {
   if (seed % ONE_IN !== REST) return undefined;
   const luck = dice(seededRandom(seed * 5003 + 37));
-  const old: Wanted = {
-    kind: luck.one(['etcd', 'zookeeper', 'mysql']),
-    size: 3,
-    version: 0,
-  };
+  // Software and end take turns, so that the first few stories have each of them.
+  const turn = Math.floor(seed / ONE_IN);
+  const old: Wanted = { kind: KINDS[turn % KINDS.length] ?? 'etcd', size: 3, version: 0 };
   const wanted: Wanted = { ...old, joins: OLD.group, repair: { Grace: '2m' } };
   const later = () => JOINS_AT + 1_000 + luck.upTo(400_000);
   const faults = () =>
     faultsOf(luck, ['crash', 'answer-lost', 'throttle', 'command-lost', 'slow-join', 'events']);
-  const end: readonly Step[] = luck.chance(0.5)
-    ? [{ at: later(), do: 'destroy', ...NEW }]
-    : placesOf(OLD.plane, OLD.group, 3).map((address) => ({ at: later(), do: 'retire', ...NEW, address }));
+  const end: readonly Step[] =
+    turn % 2 === 1
+      ? [{ at: later(), do: 'destroy', ...NEW }]
+      : placesOf(OLD.plane, OLD.group, 3).map((address) => ({ at: later(), do: 'retire', ...NEW, address }));
   const steps: readonly Step[] = [
     { at: 0, do: 'commit', ...OLD, wanted: { ...old, encryption: 'none' } },
     { at: JOINS_AT - 60_000, do: 'unwatch', ...OLD },

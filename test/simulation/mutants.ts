@@ -1,6 +1,7 @@
 import { ASIDE_MUTANTS } from './mutants-aside.js';
 import { EVACUATION_MUTANTS } from './mutants-evacuation.js';
 import { HOOK_MUTANTS } from './mutants-hooks.js';
+import { JOIN_MUTANTS } from './mutants-join.js';
 import { VOLUME_MUTANTS } from './mutants-volumes.js';
 import { WARM_MUTANTS } from './mutants-warm.js';
 import type { Rule } from './violation.js';
@@ -322,6 +323,13 @@ export const MUTANTS: readonly Mutant[] = [
     ],
     rule: 'stall',
   },
+  {
+    name: 'call every new instance older than a restart',
+    file: 'lib/core/classify.ts',
+    find: 'member.afterRestart !== restartBefore &&\n    (member.drawnAt ?? member.launchedAt) < restartBefore',
+    replace: 'member.launchedAt < restartBefore + 1000',
+    rule: 'churn',
+  },
   ...ASIDE_MUTANTS,
   ...EVACUATION_MUTANTS,
   ...HOOK_MUTANTS,
@@ -341,4 +349,5 @@ export const MUTANTS: readonly Mutant[] = [
     rule: 'liveness',
   },
   ...VOLUME_MUTANTS,
+  ...JOIN_MUTANTS,
 ];
