@@ -166,14 +166,28 @@ describe('a rollout while a zone is evacuated', () => {
     const canary = (zone: string) =>
       booting('i-new', 10_000, { ...inZone(zone), configHash: V2, proving: rollout.id });
     fc.assert(
-      fc.property(herd, fc.constantFrom('a', 'b'), ({ members }, zone) => {
-        const sized = { size: Math.max(1, members.length), pools: ZONES };
-        const observed = { members: [...members, canary(zone)], foreign: [], steady: revisionOf(sized) };
-        const { actions } = planGroup(group, revisionOf({ ...sized, hash: V2 }), observed, NOON);
-        const replaces = actions.some((it) => it.kind === 'destroy' && it.context === 'rolling_update');
-        expect(replaces && actions.some((it) => it.kind === 'launch' && it.steady)).toBe(false);
-      }),
-      { numRuns: 300, seed: 1 },
+      fc.property(
+        herd,
+        fc.integer({ min: 1, max: 5 }),
+        fc.constantFrom('a', 'b'),
+        ({ members }, size, zone) => {
+          const sized = { size, pools: ZONES };
+          const planWith = (all: readonly InstanceRecord[]) =>
+            planGroup(
+              group,
+              revisionOf({ ...sized, hash: V2 }),
+              { members: all, foreign: [], steady: revisionOf(sized) },
+              NOON,
+            );
+          const before = [...members, canary(zone)];
+          const { actions } = planWith(before);
+          const [first] = actions;
+          if (actions.length !== 1 || first?.kind !== 'destroy' || first.context !== 'rolling_update') return;
+          const next = planWith(before.filter(({ id }) => id !== first.instance));
+          expect(next.actions.filter((it) => it.kind === 'launch' && it.steady)).toEqual([]);
+        },
+      ),
+      { numRuns: 1000, seed: 1 },
     );
   });
 });
