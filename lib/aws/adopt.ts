@@ -27,12 +27,18 @@ export async function adopt(
   const live = shown.filter((instance) => isLive(instance.state));
   const mistakes = live.flatMap((instance) => objection(instance, stack));
   if (mistakes.length > 0) throw new RefusedError(`cannot adopt: ${mistakes.join('; ')}`);
-  const keepsHash = ({ tags }: InstanceDescription) =>
-    configHash === undefined || tags[CONFIG_HASH_TAG] !== BOOTSTRAP_HASH || tags[STACK_TAG] === stack;
+  const ownerless = live.filter((instance) => instance.tags[STACK_TAG] === undefined);
+  const isLabelled = ({ tags }: InstanceDescription) =>
+    configHash === undefined || tags[CONFIG_HASH_TAG] !== BOOTSTRAP_HASH;
   const owner = { Key: STACK_TAG, Value: stack };
-  await tag(client, live.filter(keepsHash), [owner]);
-  const bootstrap = live.filter((instance) => !keepsHash(instance));
+  await tag(client, ownerless.filter(isLabelled), [owner]);
+  const bootstrap = ownerless.filter((instance) => !isLabelled(instance));
   await tag(client, bootstrap, [owner, { Key: CONFIG_HASH_TAG, Value: configHash }]);
+  const ours = live.filter((instance) => instance.tags[STACK_TAG] === stack);
+  await tag(client, ours, [owner]).catch((error: unknown) => {
+    // IAM refuses when one of them has ended since, and lost its tags. That must not hold up the others.
+    if (!(error instanceof RefusedError)) throw error;
+  });
   return shown;
 }
 

@@ -312,8 +312,15 @@ describe('adopt', () => {
     const shown = await provider.adopt([instanceId('i-1'), instanceId('i-2'), instanceId('i-gone')]);
     expect(shown.map(({ id }) => id)).toEqual(['i-1', 'i-2']);
     expect(inputs(CreateTagsCommand)).toEqual([
-      { Resources: ['i-1', 'i-2'], Tags: [{ Key: 'holdfast.stack', Value: 'prod*' }] },
+      { Resources: ['i-1'], Tags: [{ Key: 'holdfast.stack', Value: 'prod*' }] },
+      { Resources: ['i-2'], Tags: [{ Key: 'holdfast.stack', Value: 'prod*' }] },
     ]);
+  });
+
+  test('it adopts what shows our tag also when IAM refuses to tag it again', async () => {
+    showing(described('i-2', { 'infrakit.group': 'web', 'holdfast.stack': 'prod*' }));
+    ec2.on(CreateTagsCommand).rejects(said('UnauthorizedOperation', 'no'));
+    expect(await provider.adopt([instanceId('i-2')])).toMatchObject([{ id: 'i-2' }]);
   });
 
   test('it changes none when one has another owner or no group by now', async () => {

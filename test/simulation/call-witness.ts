@@ -58,7 +58,9 @@ export const witnessCalls = ({ cloud, planes, truth, blame }: Parts) => {
       { Resources = [], Tags = [] }: { Resources?: readonly string[]; Tags?: readonly { Key?: string }[] },
     ) => {
       for (const id of Resources) {
-        const tags = cloud.ec2.instance(id)?.tags ?? {};
+        const tags = truth.tagsOf(id);
+        // It has ended, and its tags fade.
+        if (tags === undefined) continue;
         const owner = tags['holdfast.stack'];
         if (owner !== undefined && owner !== plane.stack)
           blame('stranger', `${plane.stack} tags ${id} of ${owner}`);

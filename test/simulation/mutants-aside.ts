@@ -47,7 +47,7 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
   {
     name: 'believe an old read that an instance has its tag',
     file: 'lib/aws/adopt.ts',
-    find: 'live.filter(keepsHash)',
-    replace: 'live.filter((it) => keepsHash(it) && it.tags[STACK_TAG] !== stack)',
+    find: 'tag(client, ours, [owner])',
+    replace: 'tag(client, [], [owner])',
   },
 ];
