@@ -32,12 +32,12 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
       ({ specHash }) => plane.table.specs.get(`spec ${specHash} of group "${group}"`)?.value.properties ?? [],
     );
   };
-  /** Instances that were terminated before they could fail, since about the last commit. */
+  /** Instances that were terminated before they could fail and without a word of EC2, since about the last commit. */
   const wastedLaunches = ({ stack, table }: Plane, group: string): number => {
     const from = (table.groups.get(group)?.history[0]?.at ?? 0) - SKEW_MS;
     return truth
       .shown(stack, group, ORDERED_MS)
-      .filter(({ launchedAt, endedBy }) => launchedAt >= from && endedBy === 'api')
+      .filter(({ id, launchedAt, endedBy }) => launchedAt >= from && endedBy === 'api' && !truth.leaving.has(id))
       .filter(({ launchedAt, endedAt = launchedAt }) => endedAt - launchedAt < YOUNG_MS).length;
   };
   cloud.ec2.books.onChange((entry, before) => {
