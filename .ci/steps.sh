@@ -83,7 +83,8 @@ tests() {
     printf 'AGAIN: %d failed, and are run once more at the end\n' "$bad"
     printf '%s\0' "$@" >"$report.command"
     printf '%s' "$PATH" >"$report.path"
-    bad=0
+    # That is checked of the whole run, so no second try of some files would show it again.
+    bad="$(grep -c -m 1 'the policies allow what no scenario uses' "$log" || true)"
   fi
   [ "$bad" -eq 0 ] || printf 'FAILED: %s\n' "$*"
   record $((SECONDS - from)) "$good" "$bad" "$*"
