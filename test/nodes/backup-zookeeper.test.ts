@@ -62,7 +62,11 @@ describeOnNodes('the backups of a ZooKeeper ensemble', () => {
     await world.until('the data', async () => (await ask('get /last')).includes('words'), 60);
     await world.settle('zk', 300);
     seen.push(`restored, three members: ${((world.now() - from) / 1000).toFixed(1)} s`);
-    expect(await ask('get /last')).toContain('words');
+    for (const address of ADDRESSES) {
+      const read = `printf 'get /last\\nquit\\n' | timeout 40 ${zkCliAt([address])}`;
+      const follows = async () => (await world.exec(client, read, 60_000)).stdout.includes('words');
+      await world.until(`${address} follows`, follows, 200);
+    }
     expect([world.problems, world.denials]).toEqual([[], []]);
   });
 }, ['java']);
