@@ -37,7 +37,9 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
     const from = (table.groups.get(group)?.history[0]?.at ?? 0) - SKEW_MS;
     return truth
       .shown(stack, group, ORDERED_MS)
-      .filter(({ id, launchedAt, endedBy }) => launchedAt >= from && endedBy === 'api' && !truth.leaving.has(id))
+      .filter(
+        ({ id, launchedAt, endedBy }) => launchedAt >= from && endedBy === 'api' && !truth.leaving.has(id),
+      )
       .filter(({ launchedAt, endedAt = launchedAt }) => endedAt - launchedAt < YOUNG_MS).length;
   };
   cloud.ec2.books.onChange((entry, before) => {

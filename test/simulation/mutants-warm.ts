@@ -4,8 +4,15 @@ export const WARM_MUTANTS: readonly Mutant[] = [
   {
     name: 'start warm members of any config',
     file: 'lib/core/plan/draw-warm.ts',
-    find: '): boolean => configHash !== wanted || ',
-    replace: '): boolean => ',
+    find: '!isOther(member, group)',
+    replace: 'true',
+    also: [
+      {
+        file: 'lib/core/plan/plan-warm.ts',
+        find: "isOther(member, group) ? 'outdated",
+        replace: "false ? 'outdated",
+      },
+    ],
     rule: 'warm',
   },
   {

@@ -2,6 +2,7 @@ import { ASIDE_MUTANTS } from './mutants-aside.js';
 import { EVACUATION_MUTANTS } from './mutants-evacuation.js';
 import { HOOK_MUTANTS } from './mutants-hooks.js';
 import { JOIN_MUTANTS } from './mutants-join.js';
+import { SCALING_MUTANTS } from './mutants-scaling.js';
 import { VOLUME_MUTANTS } from './mutants-volumes.js';
 import { WARM_MUTANTS } from './mutants-warm.js';
 import type { Rule } from './violation.js';
@@ -202,63 +203,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace: 'const warm = [...known.values()].find((it) => it.spec.id === group.id);',
     rule: 'revision',
   },
-  {
-    name: 'get smaller by a load that was not read',
-    file: 'lib/core/scaling/follow-load.ts',
-    find: '?? Number.POSITIVE_INFINITY) / source.perInstance;',
-    replace: '?? 0) / source.perInstance;',
-    rule: 'unread',
-  },
-  {
-    name: 'follow a load beyond the limits',
-    file: 'lib/core/scaling/follow-load.ts',
-    find: 'const wanted = withinLimits(wholeInstances(leastOf(top)), limits);',
-    replace: 'const wanted = wholeInstances(leastOf(top));',
-    also: [
-      {
-        file: 'lib/core/scaling/follow-load.ts',
-        find: 'const size = withinLimits(returns ? left.size : Math.max(wanted, ahead), input.limits);',
-        replace: 'const size = returns ? left.size : Math.max(wanted, ahead);',
-      },
-    ],
-    rule: 'limits',
-  },
-  {
-    name: 'begin a size anew at each commit',
-    file: 'lib/core/scaling/in-force.ts',
-    find: 'return followAll(group.scaled, {',
-    replace: 'return followAll(group.status.revision === group.revision ? group.scaled : undefined, {',
-    rule: 'reset',
-  },
-  {
-    name: 'take a surge for load',
-    file: 'lib/core/scaling/in-force.ts',
-    find: 'return followAll(group.scaled, {',
-    replace:
-      'return followAll(group.scaled && { ...group.scaled, size: Math.max(group.scaled.size, observed.members.filter((it) => it.state === "running").length) }, {',
-    rule: 'growth',
-  },
-  {
-    name: 'get smaller by a load that was low once',
-    file: 'lib/core/scaling/follow-load.ts',
-    find: 'const due = dueOf(lesser, scaleInAfterSeconds).find(({ at }) => at <= now)?.enough;',
-    replace: 'const due = lesser.below;',
-    rule: 'reset',
-  },
-  {
-    name: 'count the budget by the size to begin with',
-    file: 'lib/core/plan/situation-of.ts',
-    find: 'budget: budgetOf(spec, declaredSize(allocation)),',
-    replace: 'budget: budgetOf(spec, spec.scaling ? group.declared : declaredSize(allocation)),',
-    rule: 'budget',
-  },
-  {
-    name: 'get smaller in one step',
-    file: 'lib/core/plan/scale-in-step.ts',
-    find: 'if (spec.scaling === undefined) return',
-    replace: 'if (spec) return',
-    rule: 'step',
-  },
+  ...SCALING_MUTANTS,
   {
     name: 'buy Spot before the base',
     file: 'lib/core/plan/choose-pools.ts',
