@@ -32,6 +32,8 @@ export interface Observation {
   /** Names of listed members whose instance has ended: they are taken out of the list before their replacement joins. */
   readonly ghosts?: readonly string[];
   readonly untidied?: Untidied;
+  /** Members whose drain has just been refused, and why. */
+  readonly kept?: ReadonlyMap<InstanceId, string>;
   /** Whether voluntary disruption is allowed now; absent: always. */
   readonly window?: MaintenanceState;
   /** Between which sizes the group may be now; absent when it does not scale. */

@@ -66,8 +66,10 @@ const lookAtDrains = async (state: PassState): Promise<boolean> => {
     withSilent(state.cluster, isDrained),
     (member) => isDrained(member) && !isReturning(places, member),
   );
-  const refusal = ends.find(({ refused }) => refused);
-  if (refusal !== undefined) state.cluster = { kind: 'unreadable', reason: refusal.how };
+  for (const { order, how } of ends.filter(({ refused }) => refused)) {
+    state.cluster = { kind: 'unreadable', reason: how };
+    state.kept = new Map(state.kept).set(order.instance, how);
+  }
   if (next.size > 0 || kept.size > 0) {
     await tell(state.runtime, [...waited, ...ends.map((end) => newsOf(state, end, kept.has(end.order.id)))]);
     const orders = state.group.orders

@@ -27,6 +27,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
     ...(state.cluster === undefined ? {} : { cluster: state.cluster }),
     ghosts: state.ghosts.map(({ name, instance, address }) => `${name} (${instance ?? address})`),
     ...(state.untidied === undefined ? {} : { untidied: state.untidied }),
+    ...(state.kept === undefined ? {} : { kept: state.kept }),
     ...(state.volumes === undefined ? {} : { volumes: state.volumes }),
     ...(state.prices === undefined ? {} : { prices: state.prices }),
     ...(state.alarms === undefined ? {} : { alarms: state.alarms }),

@@ -48,6 +48,8 @@ export interface PassState {
   volumesTried?: ReadonlySet<VolumeId>;
   /** Warm members that this pass has tried to stop. */
   stopsTried?: ReadonlySet<InstanceId>;
+  /** Members whose drain was refused in this pass. */
+  kept?: Observation['kept'];
   /** Nodes that were sent the drain of another, and do not run any more. */
   lostNodes?: ReadonlySet<InstanceId>;
   /** They could not be taken out of it. */

@@ -51,7 +51,7 @@ const planMembers = (group: GroupRecord, declared: Revision, observed: Observati
   const moved = moveRollout(group, revision, observed, now);
   const situation = situationOf({ group, revision, scaled, observed, now }, moved);
   const { roll } = situation;
-  const decided = bounded(situation, withRefusals(situation, decide(situation)));
+  const decided = bounded(situation, withRefusals(situation, withoutKept(situation, decide(situation))));
   const counts = countsOf(situation);
   const surplus =
     situation.spec.scaling === undefined ? counts.surplus - protectedSurplus(situation, counts) : 0;
@@ -152,6 +152,23 @@ const decide = (situation: Situation): Part => {
     undone: [...repairs.undone, ...removals.undone, ...launches.undone, ...disks.undone],
     volumes: [...(launches.volumes ?? []), ...disks.volumes],
     ...(removals.next === undefined ? {} : { next: removals.next }),
+  };
+};
+
+/** A drain that was refused a moment ago would be refused again: a later pass tries it. */
+const withoutKept = ({ observed: { kept } }: Situation, part: Part): Part => {
+  if (kept === undefined) return part;
+  const waiting = part.actions
+    .filter((action) => action.kind === 'destroy')
+    .filter(({ instance }) => kept.has(instance));
+  const later = new Set<Action>(waiting);
+  return {
+    ...part,
+    actions: part.actions.filter((action) => !later.has(action)),
+    undone: [
+      ...part.undone,
+      ...waiting.map(({ instance }) => deferred(`destroy ${instance}`, kept.get(instance) ?? '')),
+    ],
   };
 };
 
