@@ -186,7 +186,7 @@ const shown = (
     untagged: lostTags && isLive(state),
     ...(state === 'terminated' ? { goneAt: now } : {}),
     ...(record.warm === undefined
-      ? healthOfState(record, state, now)
+      ? healthOfState(record, { ...description, state }, now)
       : preparedBy(record, { ...description, state }, now)),
   };
   const { absentSince: _, stateReason, ...rest } = next;
@@ -207,7 +207,13 @@ const reasonOf = (
 const isTagged = (description: InstanceDescription, owner: Claims['owner']): boolean =>
   description.tags[STACK_TAG] === owner.stack && description.tags[GROUP_TAG] === owner.group;
 
-const healthOfState = (record: InstanceRecord, state: InstanceState, now: Instant) => {
+/** It was stopped and started between two looks: its LaunchTime is later than any start on record. */
+const wasStartedUnseen = (
+  { launchedAt, startedAgainAt = launchedAt }: InstanceRecord,
+  lastStart: Instant,
+): boolean => lastStart > Math.max(launchedAt, startedAgainAt) + SKEW_MS;
+
+const healthOfState = (record: InstanceRecord, { state, launchedAt }: InstanceDescription, now: Instant) => {
   const off = state === 'stopping' || state === 'stopped';
   if (off && !(record.health === 'unhealthy' && record.healthReason === 'stopped')) {
     return {
@@ -216,7 +222,7 @@ const healthOfState = (record: InstanceRecord, state: InstanceState, now: Instan
       healthSince: record.health === 'unhealthy' ? record.healthSince : now,
     };
   }
-  if (!off && record.healthReason === 'stopped' && isLive(state)) {
+  if (isUp(state) && (record.healthReason === 'stopped' || wasStartedUnseen(record, launchedAt))) {
     return {
       health: 'unknown' as const,
       healthReason: 'started again, not asked yet',

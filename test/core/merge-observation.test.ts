@@ -8,6 +8,7 @@ import {
   absent,
   booting,
   destroyOrder,
+  HOUR,
   healthy,
   launchOrder,
   MINUTE,
@@ -24,7 +25,7 @@ const seen = (
   id: string,
   state: InstanceState = 'running',
   change: Partial<InstanceDescription> = {},
-): InstanceDescription => ({ id: instanceId(id), state, tags: TAGS, launchedAt: NOON - MINUTE, ...change });
+): InstanceDescription => ({ id: instanceId(id), state, tags: TAGS, launchedAt: NOON - 5 * HOUR, ...change });
 
 const NONE: Claims = { orders: [], closedTokens: [], owner: { stack: 'prod', group: 'web' } };
 
@@ -50,6 +51,13 @@ describe('what EC2 shows of members', () => {
     ];
     const result = merge(records, [seen('i-1'), seen('i-2', 'stopped')]);
     expect(result).toEqual({ records, changed: [], foreign: [] });
+  });
+
+  it('makes a member unknown, once, that was stopped and started between two looks', () => {
+    const started = [seen('i-1', 'running', { launchedAt: NOON - MINUTE })];
+    const member = only(merge([healthy('i-1')], started).records);
+    expect(member).toMatchObject({ health: 'unknown', startedAgainAt: NOON });
+    expect(merge([{ ...member, health: 'healthy' }], started, [], {}, NOON + MINUTE).changed).toEqual([]);
   });
 
   it('is put on record with its place', () => {
