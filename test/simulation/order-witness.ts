@@ -241,8 +241,9 @@ const checkEnds = (
     if (!ofUse) continue;
     const tags = sight.tags;
     const slot = tags['infrakit.logical_id'];
+    const unheard = truth.endedUnheard(stack, group.id, blindMs).filter(({ id }) => !leaving.has(id));
     const surplus =
-      live.length > allowance.size ||
+      live.length + (allowance.places === undefined ? unheard.length : 0) > allowance.size ||
       (allowance.places !== undefined && slot !== undefined && !allowance.places.includes(slot));
     const outdated =
       tags['infrakit.config.hash'] !== String(group.configHash) ||
@@ -260,7 +261,7 @@ const checkEnds = (
     // EC2 takes it anyway.
     if (truth.taken.has(instance)) continue;
     const others = [
-      ...truth.endedUnheard(stack, group.id, blindMs).filter(({ id }) => !leaving.has(id)),
+      ...unheard,
       ...live.filter(
         ({ id }) =>
           id !== instance &&
