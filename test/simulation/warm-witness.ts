@@ -37,6 +37,8 @@ export const checkWarmEnds = (
   const waiting = truth.waiting(stack, group.id);
   for (const { id, state, tags, launchedAt } of waiting) {
     if (!ended.has(id) || state !== 'stopped' || truth.unchangedFor(id) <= blindMs) continue;
+    // EC2 may have started it already: it counts as one of the others.
+    if (group.orders.some((order) => order.kind === 'start' && order.instance === id)) continue;
     const isNamed = group.destroying.some(({ instance }) => instance === id);
     const isOutdated =
       tags['infrakit.config.hash'] !== String(group.configHash) ||
