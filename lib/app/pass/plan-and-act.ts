@@ -26,9 +26,8 @@ const MOST_ROUNDS = 8;
 /** Decides and acts until there is nothing left to do; answers update the view, so no read comes in between. */
 export const planAndAct = async (state: PassState, throttled: boolean): Promise<Plan> => {
   let plan = await planKnowing(state);
-  const settled = state.group.adopting.length === 0;
   const acts = () => untriedActions(state, plan).length > 0 || untried(state, plan).length > 0;
-  for (let round = 0; round < MOST_ROUNDS && acts() && settled && !throttled; round += 1) {
+  for (let round = 0; round < MOST_ROUNDS && acts() && !throttled; round += 1) {
     if (!hasTimeFor(state, 30_000)) break;
     const wanted = untried(state, plan);
     const open = new Set((state.group.volumeOrders ?? []).map(({ id }) => id));

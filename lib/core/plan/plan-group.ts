@@ -1,5 +1,4 @@
 import { isAside, isStaying } from '../classify.js';
-import { freezeInForce } from '../freeze.js';
 import type { GroupRecord } from '../group-record.js';
 import type { Revision } from '../group-spec.js';
 import type { Instant } from '../ids.js';
@@ -12,6 +11,7 @@ import { isRolling, type Rollout, waitsForApproval } from '../rollout.js';
 import { revisionInForce, scaledNow } from '../scaling/in-force.js';
 import { withClosedPools } from './closed-pools.js';
 import { countsOf, protectedSurplus, reasonsOf, standingPets } from './divergence.js';
+import { heldBack } from './held-back.js';
 import { marketsThere, spotFullNow } from './market-mix.js';
 import { partWarm } from './part-warm.js';
 import { planDestroy } from './plan-destroy.js';
@@ -182,11 +182,6 @@ const withRefusals = ({ group }: Situation, part: Part): Part => {
     )
     .sort((a, b) => (a.what < b.what ? -1 : 1));
   return refused.length === 0 ? part : { ...part, undone: [...part.undone, ...refused] };
-};
-
-const heldBack = (group: GroupRecord, now: Instant): string | undefined => {
-  const freeze = freezeInForce(group, now);
-  return freeze ? `frozen: ${freeze.reason}` : undefined;
 };
 
 const heldAction =

@@ -1,6 +1,5 @@
 import { isOther } from '../classify.js';
 import { evacuationsNow } from '../evacuation.js';
-import { freezeInForce } from '../freeze.js';
 import type { Backoff, GroupRecord } from '../group-record.js';
 import type { Revision } from '../group-spec.js';
 import type { Instant } from '../ids.js';
@@ -9,6 +8,7 @@ import { endingInstances } from '../order.js';
 import type { Action, Plan, Undone } from '../plan.js';
 import { plural } from '../plural.js';
 import { drawWarm, isReady } from './draw-warm.js';
+import { heldBack } from './held-back.js';
 import { failedAgain, isSinceFailure, NO_BACKOFF } from './launch-backoff.js';
 import { isForWarm } from './part-warm.js';
 import { openPools, spread } from './placement.js';
@@ -63,11 +63,9 @@ interface Kept {
 }
 
 const withKept = (plan: Plan, { group, warm, now }: Pool, { actions, undone, times }: Kept): Plan => {
-  const freeze = freezeInForce(group, now);
-  if (freeze !== undefined) {
-    const why = `frozen: ${freeze.reason}`;
+  const why = heldBack(group, now);
+  if (why !== undefined)
     return { ...plan, undone: [...plan.undone, ...actions.map((action) => deferred(textOf(action), why))] };
-  }
   const open = group.orders.some(isForWarm) ? [now + ORDER_LOOK_MS] : [];
   const unsettled = warm.some(
     ({ goneAt, state, absentSince }) =>

@@ -135,6 +135,15 @@ describe('divergence', () => {
   });
 });
 
+describe('an instance that is still to be adopted', () => {
+  it('holds back every action, says so, and is no reason to look again at once', () => {
+    const result = plan({}, [A, B], { adopting: [instanceId('i-c')] });
+    expect(result.actions).toEqual([]);
+    expect(whys(result)).toBe('launch 1: it waits for EC2 to show 1 instance that it adopts');
+    expect(result.lookAgainAt).toBeGreaterThan(NOON);
+  });
+});
+
 describe('a freeze', () => {
   const since = NOON - MINUTE;
   const broken = [
