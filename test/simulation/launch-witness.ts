@@ -18,8 +18,6 @@ interface Parts {
 const ORDERED_MS = 900_000;
 /** Less than the shortest grace of any story. */
 const YOUNG_MS = 20_000;
-/** Clocks of functions differ by up to so much. */
-const SKEW_MS = 5_000;
 
 /** Looks at every instance that EC2 starts, at the moment that it does. */
 export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): void => {
@@ -32,16 +30,12 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
       ({ specHash }) => plane.table.specs.get(`spec ${specHash} of group "${group}"`)?.value.properties ?? [],
     );
   };
-  /** Instances that were terminated before they could fail and without a word of EC2, since about the last commit. */
-  const wastedLaunches = ({ stack, table }: Plane, group: string): number => {
-    const from = (table.groups.get(group)?.history[0]?.at ?? 0) - SKEW_MS;
-    return truth
+  /** Instances that were lately terminated before they could fail, and without a word of EC2. */
+  const wastedLaunches = ({ stack }: Plane, group: string): number =>
+    truth
       .shown(stack, group, ORDERED_MS)
-      .filter(
-        ({ id, launchedAt, endedBy }) => launchedAt >= from && endedBy === 'api' && !truth.leaving.has(id),
-      )
+      .filter(({ id, endedBy }) => endedBy === 'api' && !truth.leaving.has(id))
       .filter(({ launchedAt, endedAt = launchedAt }) => endedAt - launchedAt < YOUNG_MS).length;
-  };
   cloud.ec2.books.onChange((entry, before) => {
     if (before === undefined || before.state !== entry.state)
       note(
@@ -87,6 +81,9 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
     if (live > ceiling)
       blame('ceiling', `${name}: ${live} live at the launch of ${entry.id}, at most ${ceiling}`);
     const wasted = wastedLaunches(plane, group);
-    if (wasted > 2 * ceiling) blame('churn', `${name}: ${wasted} were terminated right after their launch`);
+    // Each commit may come right after the launches of the one before.
+    const room = ceiling + Math.max(0, ...declared.map((it) => Object(it).Warm?.Size ?? 0));
+    if (wasted > (declared.length + 1) * room)
+      blame('churn', `${name}: ${wasted} were terminated right after their launch`);
   });
 };
