@@ -10,10 +10,12 @@ export const KNOWN_MS = 180_000;
  * found otherwise for so long that nobody knows. The execution that was to ask may be dead.
  */
 export const mayServe = ({ bucket, proving, member }: Classified, now: Instant): boolean => {
-  if (bucket !== 'booting' || member.state !== 'running') return false;
+  // A warm one is on record as pending when its order is closed, though an earlier call may have started it long before.
+  const mayRun = member.state === 'running' || (member.drawn && member.state === 'pending');
+  if (bucket !== 'booting' || !mayRun) return false;
   if (isWaiting(member.serviceWait)) return false;
-  const { checks, health, launchedAt, unanswered } = member;
+  const { checks, health, launchedAt, drawnAt: since = launchedAt, unanswered } = member;
   if (health === 'healthy' || (checks?.healthy ?? 0) > 0) return true;
-  const idleAt = Math.max(launchedAt, checks?.notHealthyAt ?? launchedAt);
+  const idleAt = Math.max(since, checks?.notHealthyAt ?? since);
   return (proving || unanswered === true) && now - idleAt >= KNOWN_MS;
 };
