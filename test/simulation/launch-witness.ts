@@ -18,12 +18,15 @@ interface Parts {
 const ORDERED_MS = 900_000;
 /** Less than the shortest grace of any story. */
 const YOUNG_MS = 20_000;
+/** Clocks of functions differ by up to so much. */
+const SKEW_MS = 5_000;
 
 /** Looks at every instance that EC2 starts, at the moment that it does. */
 export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): void => {
   /** What was declared since an order could have been written that is still under way. */
-  const declaredOf = (plane: Plane, group: string): readonly Json[] => {
-    const from = cloud.clock.now() - ORDERED_MS;
+  const declaredOf = (plane: Plane, group: string, orderedAt = Number.POSITIVE_INFINITY): readonly Json[] => {
+    // A freeze keeps an order open for longer.
+    const from = Math.min(cloud.clock.now() - ORDERED_MS, orderedAt - SKEW_MS);
     const history = plane.table.groups.get(group)?.history ?? [];
     const inForce = history.filter((_, index) => (history[index - 1]?.at ?? Number.POSITIVE_INFINITY) > from);
     return inForce.flatMap(
@@ -70,7 +73,7 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
         );
       if (other !== undefined) blame('slot', `${name}: ${entry.id} takes ${slot}, which ${other.id} has`);
     }
-    const declared = declaredOf(plane, group);
+    const declared = declaredOf(plane, group, order?.at);
     const places = slot === undefined ? undefined : declared.flatMap((it) => allowanceOf(it).places ?? []);
     const live = truth
       .takingRoom(stack ?? '', group, places)
