@@ -66,10 +66,10 @@ export const mergeObservation = (
   const strangers = seen.listed.filter((description) => !known.has(description.id));
   const ours = tokensOf(claims);
   const isClaimed = ({ token }: InstanceDescription) => token !== undefined && ours.has(token);
-  const added = strangers.flatMap((description) => {
-    const order = description.token === undefined ? undefined : ours.get(description.token);
-    return order === undefined ? [] : [{ ...recordOf(description, false, now), ...marksOf(order) }];
-  });
+  const added = strangers.filter(isClaimed).map((description) => ({
+    ...recordOf(description, false, now),
+    ...marksOf(description.token && ours.get(description.token)),
+  }));
   const foreign = strangers
     .filter((description) => !isClaimed(description))
     .map((description) => description.id)

@@ -117,7 +117,10 @@ export interface ClosedToken {
 export const marksOf = ({
   rollout,
   afterRestart,
-}: LaunchOrder | ClosedToken): { readonly proving?: RolloutId; readonly afterRestart?: Instant } => ({
+}: Pick<LaunchOrder, 'rollout' | 'afterRestart'> = {}): {
+  readonly proving?: RolloutId;
+  readonly afterRestart?: Instant;
+} => ({
   ...(rollout === undefined ? {} : { proving: rollout }),
   ...(afterRestart === undefined ? {} : { afterRestart }),
 });

@@ -291,7 +291,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'lib/core/plan/other-interface.ts',
     find: 'networkInterface === undefined || networkInterface === declared',
     replace: 'networkInterface === undefined',
-    rule: 'liveness',
+    rule: 'churn',
   },
   ...VOLUME_MUTANTS,
   ...JOIN_MUTANTS,
