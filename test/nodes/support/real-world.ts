@@ -162,7 +162,8 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   let sent = 0;
   const commandLost = () => {
     sent += 1;
-    return loseEvery !== undefined && sent % loseEvery === 0;
+    // The gaps differ: at a steady pace of sweeps and passes, the same question could be lost each time.
+    return loseEvery !== undefined && [0, loseEvery - 1].includes(sent % (2 * loseEvery));
   };
   const nodes = await startRealNodes({
     cloud,
