@@ -36,7 +36,7 @@ export async function adopt(
   await tag(client, bootstrap, [owner, { Key: CONFIG_HASH_TAG, Value: configHash }]);
   const ours = live.filter((instance) => instance.tags[STACK_TAG] === stack);
   await tag(client, ours, [owner]).catch((error: unknown) => {
-    // IAM refuses when one of them has ended since, and lost its tags. That must not hold up the others.
+    // IAM refuses when one of them has lost its tags since, as an ended one may. That must not hold up the adoption.
     if (!(error instanceof RefusedError)) throw error;
   });
   return shown;

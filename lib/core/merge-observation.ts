@@ -207,7 +207,7 @@ const reasonOf = (
 const isTagged = (description: InstanceDescription, owner: Claims['owner']): boolean =>
   description.tags[STACK_TAG] === owner.stack && description.tags[GROUP_TAG] === owner.group;
 
-/** It was stopped and started between two looks: its LaunchTime is later than any start on record. */
+/** It was stopped and started between two looks: LaunchTime is that of the last start (EC2 API Reference, Instance). */
 const wasStartedUnseen = (
   { launchedAt, startedAgainAt = launchedAt }: InstanceRecord,
   lastStart: Instant,

@@ -23,7 +23,7 @@ export const nodeFor = async (
 
 /**
  * Nodes that were sent the drain of another member, and have stopped or ended since. Systems Manager may call such a command
- * in progress until it times out. EC2 is asked about nodes of other groups.
+ * in progress until it times out (an assumption). EC2 is asked about nodes of other groups.
  */
 export const lostNodes = async ({ runtime, group, records }: PassState): Promise<ReadonlySet<InstanceId>> => {
   const nodes = new Set(group.orders.flatMap((order) => (order.kind === 'drain' ? (order.node ?? []) : [])));
