@@ -1,5 +1,6 @@
 import { ConflictError } from '../../lib/core/errors.js';
-import { hooked, type MemoryTable } from '../../lib/local/memory-store.js';
+import { hooked } from '../../lib/local/hooked-store.js';
+import type { MemoryTable } from '../../lib/local/memory-store.js';
 import type { GroupStore } from '../../lib/ports/group-store.js';
 
 /** What the table's conditional writes came to. */

@@ -1,8 +1,8 @@
 import { TABLE_KEYS } from '../core/deployment.js';
 import { ConflictError } from '../core/errors.js';
-import type { GroupRecord } from '../core/group-record.js';
+import { type GroupRecord, isShared } from '../core/group-record.js';
 import type { GroupId } from '../core/ids.js';
-import type { GroupStore, Guard } from '../ports/group-store.js';
+import type { GroupChange, GroupStore, Guard } from '../ports/group-store.js';
 import { conditionFailed } from './dynamo-errors.js';
 import {
   groupAttributes,
@@ -106,15 +106,20 @@ export function dynamoGroups(table: DynamoTable, writeId: () => string): Groups 
       );
       return won && item ? groupFromItem(item) : undefined;
     },
-    update: (id, change, guard) => guarded(id, WRITE_IDS.holder, { set: groupAttributes(id, change) }, guard),
+    update: (id, change, guard) => guarded(id, WRITE_IDS.holder, changing(id, change, []), guard),
     command: (id, change, guard) =>
-      guarded(id, WRITE_IDS.user, { set: groupAttributes(id, change), raise: ['intent', 'wake'] }, guard),
+      guarded(id, WRITE_IDS.user, changing(id, change, ['intent', 'wake']), guard),
     wake: async (id) => {
       const unseen: Condition = { text: '#wake = #seen', names: { '#wake': 'wake', '#seen': 'seen' } };
       return (await written(id, WRITE_IDS.waker, { raise: ['wake'] }, unseen)).won;
     },
   };
 }
+
+const changing = (id: GroupId, change: GroupChange, raise: readonly string[]): Attributes => ({
+  set: groupAttributes(id, change),
+  raise: isShared(change) ? [...raise, 'edition'] : raise,
+});
 
 const ABSENT: Condition = { text: 'attribute_not_exists(#pk)', names: { '#pk': TABLE_KEYS.partition } };
 
@@ -125,12 +130,16 @@ const present = (condition: Condition, table: DynamoTable): Condition => ({
   values: { ...condition.values, ':schemaVersion': table.schemaVersion },
 });
 
-const COUNTERS = ['fence', 'intent', 'wake'] as const;
+const COUNTERS = ['fence', 'intent', 'wake', 'edition'] as const;
 
 const guardCondition = (guard: Guard): Condition => {
   const asked = COUNTERS.filter((counter) => guard[counter] !== undefined);
+  const holds = (counter: keyof Guard): string => {
+    const isEqual = `#${counter} = :${counter}`;
+    return guard[counter] === 0 ? `(attribute_not_exists(#${counter}) OR ${isEqual})` : isEqual;
+  };
   return {
-    text: asked.map((counter) => `#${counter} = :${counter}`).join(' AND '),
+    text: asked.map(holds).join(' AND '),
     names: Object.fromEntries(asked.map((counter) => [`#${counter}`, counter])),
     values: Object.fromEntries(asked.map((counter) => [`:${counter}`, guard[counter]])),
   };
@@ -138,7 +147,7 @@ const guardCondition = (guard: Guard): Condition => {
 
 const changed = (id: GroupId, guard: Guard, item: Item): string => {
   const differing = COUNTERS.filter(
-    (counter) => guard[counter] !== undefined && item[counter] !== guard[counter],
+    (counter) => guard[counter] !== undefined && (item[counter] ?? 0) !== guard[counter],
   );
   const words = differing.map((counter) => `${counter} is ${String(item[counter])}, was ${guard[counter]}`);
   return `group "${id}" changed: ${words.join(', ') || 'and changed back'}`;

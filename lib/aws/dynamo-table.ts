@@ -15,7 +15,7 @@ import type { Key } from './dynamo-keys.js';
 
 export type Item = Readonly<Record<string, unknown>>;
 
-/** An update of named attributes: `undefined` removes. `raise` counts up by one, `copy` takes another attribute's value from before. */
+/** An update of named attributes: `undefined` removes. `raise` counts up by one, from 0, `copy` takes another attribute's value from before. */
 export interface Attributes {
   readonly set?: Item;
   /** Set only where the item has none yet. */
@@ -162,7 +162,8 @@ function updating(attributes: Attributes, condition: Condition) {
   }
   for (const attribute of attributes.raise ?? []) {
     values[':one'] = 1;
-    set.push(`${name(attribute)} = ${name(attribute)} + :one`);
+    values[':zero'] = 0;
+    set.push(`${name(attribute)} = if_not_exists(${name(attribute)}, :zero) + :one`);
   }
   for (const [attribute, from] of Object.entries(attributes.copy ?? {})) {
     set.push(`${name(attribute)} = ${name(from)}`);

@@ -145,8 +145,8 @@ export interface NamedDestroy {
 }
 
 /**
- * The one item of a group that carries what must change together. Attributes have one owner each:
- * the lease holder's change under its fencing number, the users' under the intent counter.
+ * The one item of a group that carries what must change together. The lease holder's attributes change under its fencing
+ * number, the users' under the intent counter, and those that both write under `edition` as well.
  */
 export interface GroupRecord {
   readonly schemaVersion: number;
@@ -263,7 +263,20 @@ export interface GroupRecord {
   readonly wake: number;
   /** `wake` as it was when the last observation began. */
   readonly seen: number;
+  /** Raised by each write of a shared attribute; absent before the first. */
+  readonly edition?: number;
 }
+
+/** Both commands and passes write these, each as a whole. */
+const SHARED = ['adopting', 'destroying', 'reported', 'aside', 'rollout', 'volumes'] as const;
+
+export const isShared = (change: Partial<GroupRecord>): boolean => SHARED.some((name) => name in change);
+
+/** What a write has to ask for, so that it undoes nothing that the other side has written since `record` was read. */
+export const editionOf = (
+  record: GroupRecord,
+  change: Partial<GroupRecord>,
+): { readonly edition?: number } => (isShared(change) ? { edition: record.edition ?? 0 } : {});
 
 /** Committed revisions that the group's item names. */
 export const HISTORY_KEPT = 10;

@@ -1,21 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ConflictError, NewerSchemaError } from '../core/errors.js';
 import type { GroupEvent } from '../core/group-event.js';
-import type { GroupRecord } from '../core/group-record.js';
+import { type GroupRecord, isShared } from '../core/group-record.js';
 import type { StoredSpec } from '../core/group-spec.js';
 import type { GroupId, Instant } from '../core/ids.js';
 import { HOOK_FIELDS, type InstanceRecord } from '../core/instance.js';
 import { placesOf } from '../core/line.js';
 import type { Rollout } from '../core/rollout.js';
-import type { FleetRecord, GroupStore, GroupSummary, Guard, OpenCommit } from '../ports/group-store.js';
+import type {
+  FleetRecord,
+  GroupChange,
+  GroupStore,
+  GroupSummary,
+  Guard,
+  OpenCommit,
+} from '../ports/group-store.js';
 import type { LaunchRequest } from '../ports/instance-provider.js';
 import { frozenCopy } from './frozen-copy.js';
+import { hooked, type StoreHook } from './hooked-store.js';
 
 /** How long an event can be read. */
 const EVENT_DAYS_MS = 30 * 24 * 3600 * 1000;
-
-/** Stands around every call: delays, throttles, or breaks off before or after `next`, as a table in trouble would. */
-export type StoreHook = <T>(method: keyof GroupStore, next: () => Promise<T>) => Promise<T>;
 
 interface Versioned<T> {
   readonly schemaVersion: number;
@@ -90,14 +95,19 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
   const guarded = (id: GroupId, guard: Guard): GroupRecord => {
     const record = group(id);
     if (!record) throw new ConflictError(`no group "${id}"`);
-    for (const counter of ['fence', 'intent', 'wake'] as const) {
-      const wanted = guard[counter];
-      if (wanted !== undefined && record[counter] !== wanted) {
-        throw new ConflictError(`group "${id}" changed: ${counter} is ${record[counter]}, was ${wanted}`);
+    for (const counter of ['fence', 'intent', 'wake', 'edition'] as const) {
+      const [wanted, stored] = [guard[counter], record[counter] ?? 0];
+      if (wanted !== undefined && stored !== wanted) {
+        throw new ConflictError(`group "${id}" changed: ${counter} is ${stored}, was ${wanted}`);
       }
     }
     return record;
   };
+  const changed = (record: GroupRecord, change: GroupChange): GroupRecord => ({
+    ...record,
+    ...change,
+    ...(isShared(change) ? { edition: (record.edition ?? 0) + 1 } : {}),
+  });
   const instancesOf = (id: GroupId): Map<string, StoredInstance> =>
     entry(table.instances, id, () => new Map());
   const rolloutsOf = (id: GroupId) => entry(table.rollouts, id, () => new Map<number, Versioned<Rollout>>());
@@ -129,10 +139,10 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
       if (!record || (record.lease && record.lease.until > now)) return undefined;
       return write({ ...record, lease, fence: record.fence + 1, seen: record.wake });
     },
-    update: async (id, change, guard) => write({ ...guarded(id, guard), ...change }),
+    update: async (id, change, guard) => write(changed(guarded(id, guard), change)),
     command: async (id, change, guard) => {
       const record = guarded(id, guard);
-      return write({ ...record, ...change, intent: record.intent + 1, wake: record.wake + 1 });
+      return write({ ...changed(record, change), intent: record.intent + 1, wake: record.wake + 1 });
     },
     wake: async (id) => {
       const record = group(id);
@@ -296,42 +306,6 @@ const summary = (record: GroupRecord): GroupSummary => {
     ...{ freeze, fleetFreeze, lease, foreign, openOrders: record.orders.length },
   });
 };
-
-/** The store with the hook around every call. Each method by name, so that none can be forgotten without a compile error. */
-export const hooked = (store: GroupStore, hook: StoreHook): GroupStore => ({
-  read: (...given) => hook('read', () => store.read(...given)),
-  list: (...given) => hook('list', () => store.list(...given)),
-  create: (...given) => hook('create', () => store.create(...given)),
-  takeLease: (...given) => hook('takeLease', () => store.takeLease(...given)),
-  update: (...given) => hook('update', () => store.update(...given)),
-  command: (...given) => hook('command', () => store.command(...given)),
-  wake: (...given) => hook('wake', () => store.wake(...given)),
-  putSpec: (...given) => hook('putSpec', () => store.putSpec(...given)),
-  spec: (...given) => hook('spec', () => store.spec(...given)),
-  putLaunch: (...given) => hook('putLaunch', () => store.putLaunch(...given)),
-  launch: (...given) => hook('launch', () => store.launch(...given)),
-  instances: (...given) => hook('instances', () => store.instances(...given)),
-  putInstances: (...given) => hook('putInstances', () => store.putInstances(...given)),
-  dropInstances: (...given) => hook('dropInstances', () => store.dropInstances(...given)),
-  findInstance: (...given) => hook('findInstance', () => store.findInstance(...given)),
-  setLeaving: (...given) => hook('setLeaving', () => store.setLeaving(...given)),
-  setTold: (...given) => hook('setTold', () => store.setTold(...given)),
-  putChecks: (...given) => hook('putChecks', () => store.putChecks(...given)),
-  putHook: (...given) => hook('putHook', () => store.putHook(...given)),
-  putRollout: (...given) => hook('putRollout', () => store.putRollout(...given)),
-  rollouts: (...given) => hook('rollouts', () => store.rollouts(...given)),
-  putEvents: (...given) => hook('putEvents', () => store.putEvents(...given)),
-  putEventOnce: (...given) => hook('putEventOnce', () => store.putEventOnce(...given)),
-  events: (...given) => hook('events', () => store.events(...given)),
-  openCommits: (...given) => hook('openCommits', () => store.openCommits(...given)),
-  putOpenCommit: (...given) => hook('putOpenCommit', () => store.putOpenCommit(...given)),
-  joinLine: (...given) => hook('joinLine', () => store.joinLine(...given)),
-  fleet: (...given) => hook('fleet', () => store.fleet(...given)),
-  putFleet: (...given) => hook('putFleet', () => store.putFleet(...given)),
-  putEvacuation: (...given) => hook('putEvacuation', () => store.putEvacuation(...given)),
-  seenAt: (...given) => hook('seenAt', () => store.seenAt(...given)),
-  putSeenAt: (...given) => hook('putSeenAt', () => store.putSeenAt(...given)),
-});
 
 function entry<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   const present = map.get(key);

@@ -12,7 +12,7 @@ import type { LaunchRequest } from './instance-provider.js';
 
 /** Attributes that a command or the lease holder sets; `undefined` removes the attribute. Counters go by other methods. */
 export type GroupChange = Partial<
-  Omit<GroupRecord, 'id' | 'schemaVersion' | 'fence' | 'intent' | 'wake' | 'seen'>
+  Omit<GroupRecord, 'id' | 'schemaVersion' | 'fence' | 'intent' | 'wake' | 'seen' | 'edition'>
 > & { readonly seen?: number };
 
 /** What must still hold for a write to happen. Absent: not asked. */
@@ -22,6 +22,8 @@ export interface Guard {
   readonly intent?: number;
   /** The wake counter: a release asks that nobody woke the group meanwhile. */
   readonly wake?: number;
+  /** 0 while the item has none. Both `update` and `command` raise it when their change is shared. */
+  readonly edition?: number;
 }
 
 /** What the sweep and `group ls` need of every group. */
@@ -103,7 +105,7 @@ export interface GroupStore {
   command(
     id: GroupId,
     change: GroupChange,
-    guard: { readonly intent: number; readonly fence?: number },
+    guard: Omit<Guard, 'wake'> & { readonly intent: number },
   ): Promise<GroupRecord>;
   /** Marks the group for another look, unless somebody has since the last observation began. @returns whether it did. */
   wake(id: GroupId): Promise<boolean>;

@@ -189,6 +189,21 @@ export function rolloutStoreContract(name: string, makeWorld: () => Promise<Stor
         expect(read?.rollout).toEqual(resumed);
         expect(Object.keys(read ?? {})).not.toContain('basis');
       });
+
+      test('it refuses a command that has read the current one before a pass wrote it', async () => {
+        const record = sampleGroup({ rollout: sampleRollout() });
+        const { id, fence } = record;
+        await store.create(record);
+        const stop = (edition: number) =>
+          store.command(id, { rollout: sampleRollout({ status: 'stopped' }) }, { intent: 1, edition });
+        expect((await store.update(id, { digest: 'x' }, { fence, edition: 0 })).edition).toBeUndefined();
+        await store.update(id, { rollout: sampleRollout({ failures: 1 }) }, { fence, edition: 0 });
+        await expect(stop(0)).rejects.toThrow('edition is 1, was 0');
+        expect(await stop(1)).toMatchObject({ edition: 2, intent: 2 });
+        await expect(store.update(id, { aside: undefined }, { fence, edition: 1 })).rejects.toThrow(
+          'edition',
+        );
+      });
     });
   });
 }

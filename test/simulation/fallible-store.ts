@@ -1,8 +1,8 @@
 import { tableError } from '../../lib/aws/dynamo-errors.js';
 import { ThrottledError, UnansweredError } from '../../lib/core/errors.js';
 import { CrashError, type Faults, faultInterceptor } from '../../lib/local/faults.js';
+import { hooked } from '../../lib/local/hooked-store.js';
 import { currentInvocation, killGuard, runAs } from '../../lib/local/lambda/invocation.js';
-import { hooked } from '../../lib/local/memory-store.js';
 import type { SdkCall } from '../../lib/local/route-client.js';
 import type { GroupStore } from '../../lib/ports/group-store.js';
 

@@ -1,6 +1,6 @@
 import { ConflictError } from '../../core/errors.js';
 import { type EventName, groupEvent } from '../../core/group-event.js';
-import type { GroupRecord } from '../../core/group-record.js';
+import { editionOf, type GroupRecord } from '../../core/group-record.js';
 import type { InstanceId } from '../../core/ids.js';
 import type { GroupChange } from '../../ports/group-store.js';
 import { answersWith, answerTo } from '../commit/commit-groups.js';
@@ -40,7 +40,7 @@ export const command = async <Answer>(
       await runtime.store.command(
         record.id,
         { ...change, ...answersWith(record, requestId, answer) },
-        { intent: record.intent },
+        { intent: record.intent, ...editionOf(record, change) },
       );
     } catch (error) {
       if (!(error instanceof ConflictError) || tries >= MOST_TRIES) throw error;

@@ -2,6 +2,7 @@ import { ConflictError, InvalidInputError } from '../../core/errors.js';
 import { groupEvent } from '../../core/group-event.js';
 import {
   type CommittedRevision,
+  editionOf,
   type GroupRecord,
   type NamedDestroy,
   withRevision,
@@ -187,7 +188,7 @@ const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposa
   };
   const change = await changeOf(runtime, request, proposal, entry, committed);
   if (record === undefined) await runtime.store.create({ ...newGroup(id, entry, now), ...change });
-  else await runtime.store.command(id, change, { intent: record.intent });
+  else await runtime.store.command(id, change, { intent: record.intent, ...editionOf(record, change) });
   const event = groupEvent(
     now,
     'group.committed',
@@ -309,8 +310,9 @@ const basisOf = (
 /** Members of a quorum that can lose one. */
 const SMALLEST_QUORUM = 3;
 
-/** What an earlier commit chose and no pass has seen yet stays chosen. */
+/** What an earlier commit chose and no pass has seen yet stays chosen. A commit that chooses none does not race with passes for the list. */
 const adoptingWith = (runtime: Runtime, record: GroupRecord | undefined, { ids }: Adoption): GroupChange => {
+  if (record?.watch === 'watched' && ids.length === 0) return {};
   const before = record?.watch === 'watched' ? record.adopting : [];
   const adopting = [...new Set([...before, ...ids])];
   const since = ids.length > 0 ? runtime.clock.now() : record?.adoptingSince;

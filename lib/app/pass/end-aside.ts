@@ -1,6 +1,6 @@
 import { groupEvent } from '../../core/group-event.js';
 import { isPresent } from '../../core/instance.js';
-import { asideWord, type SetAside } from '../../core/set-aside.js';
+import { asideWord } from '../../core/set-aside.js';
 import { tell } from '../tell.js';
 import { type PassState, saveGroup } from './pass-state.js';
 
@@ -9,7 +9,6 @@ import { type PassState, saveGroup } from './pass-state.js';
  * @throws {ConflictError} when a user has commanded otherwise meanwhile.
  */
 export const endAside = async (state: PassState): Promise<void> => {
-  await markLeft(state);
   const { id, aside = [] } = state.group;
   if (aside.length === 0) return;
   const now = state.runtime.clock.now();
@@ -29,21 +28,4 @@ export const endAside = async (state: PassState): Promise<void> => {
     ),
   );
   await saveGroup(state, { aside: kept.length === 0 ? undefined : kept }, true);
-};
-
-/**
- * A command writes the list as it read it, so it can undo a pass's note that an instance has left. One that is to be detached and
- * has no record has left: a member that ends keeps its record for longer than its entry here.
- */
-const markLeft = async (state: PassState): Promise<void> => {
-  const { group, records, runtime } = state;
-  const isUnmarked = ({ as, left, instance }: SetAside) =>
-    as === 'detached' && !left && !records.some(({ id }) => id === instance);
-  if (!group.aside?.some(isUnmarked)) return;
-  const marks = { since: runtime.clock.now(), left: true } as const;
-  await saveGroup(
-    state,
-    { aside: group.aside.map((it) => (isUnmarked(it) ? { ...marks, ...it } : it)) },
-    true,
-  );
 };

@@ -1,6 +1,6 @@
 import type { CertificateNews } from '../../core/certificate.js';
 import type { ClusterMember, ClusterView } from '../../core/cluster.js';
-import type { GroupRecord, Untidied } from '../../core/group-record.js';
+import { editionOf, type GroupRecord, type Untidied } from '../../core/group-record.js';
 import type { Revision } from '../../core/group-spec.js';
 import type { InstanceId, VolumeId } from '../../core/ids.js';
 import type { InstanceDescription, InstanceRecord } from '../../core/instance.js';
@@ -85,7 +85,8 @@ export const saveRecords = async (state: PassState, changed: readonly InstanceRe
 
 /**
  * Writes the group's item under the lease; with `asIntended` only while no user has commanded anything since it was
- * read, and with `asSeen` only while nobody has woken the group. @throws {ConflictError} when one of them has moved on.
+ * read, and with `asSeen` only while nobody has woken the group. A shared attribute is written only as long as it is as read.
+ * @throws {ConflictError} when one of them has moved on.
  */
 export const saveGroup = async (
   state: PassState,
@@ -98,5 +99,6 @@ export const saveGroup = async (
     fence,
     ...(asIntended ? { intent } : {}),
     ...(asSeen ? { wake: seen } : {}),
+    ...editionOf(state.group, change),
   });
 };

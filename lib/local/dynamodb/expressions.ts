@@ -219,7 +219,7 @@ type Assignment = (item: Fields, given: Placeholders) => readonly [attribute: st
 function assigned(reader: Reader): Assignment {
   const name = reader.name();
   reader.expect('=');
-  const value = reader.take('IF_NOT_EXISTS') === undefined ? sum(reader) : firstOf(reader);
+  const value = sum(reader);
   return (item, given) => {
     const result = value(item, given);
     if (result === undefined) {
@@ -241,7 +241,7 @@ function firstOf(reader: Reader): Value {
 }
 
 function sum(reader: Reader): Value {
-  const left = operand(reader);
+  const left = reader.take('IF_NOT_EXISTS') === undefined ? operand(reader) : firstOf(reader);
   if (reader.take('+') === undefined) return left;
   const right = operand(reader);
   return (item, given) => {
