@@ -13,7 +13,7 @@ const HAS_TOOLS = spawnSync('mkfs.ext4', ['-V']).status === 0 && spawnSync('blki
  * A machine whose disks are files: the script runs with the real `mkfs.ext4`, `blkid`, `fsck` and `cmp`, and with stand-ins for what
  * only root may do.
  */
-const machine = () => {
+const machine = ({ systemd = false } = {}) => {
   const root = testFolder();
   const tools = join(root, 'bin');
   mkdirSync(tools);
@@ -27,8 +27,10 @@ const machine = () => {
   writeFileSync(join(root, 'fstab'), '');
   writeFileSync(join(root, 'disks'), '');
   writeFileSync(log, '');
+  if (systemd) mkdirSync(join(root, 'units'));
   return {
     root,
+    tool,
     disk: (name: string, serial: string): string => {
       const path = join(root, name);
       writeFileSync(path, Buffer.alloc(8 * MIB));
@@ -46,7 +48,7 @@ const machine = () => {
       const script = withDisks([disk], `#!/bin/sh\necho served >>${log}\n`)
         .replaceAll('/var/lib/holdfast', `${root}/state`)
         .replaceAll('/etc/fstab', `${root}/fstab`)
-        .replaceAll('/run/systemd/system', `${root}/no-systemd`);
+        .replaceAll(/\/(?:run|etc)\/systemd\/system/g, `${root}/units`);
       const { status, stderr } = spawnSync('bash', ['-c', script], {
         encoding: 'utf8',
         env: { PATH: `${tools}:${process.env.PATH}:/usr/sbin:/sbin` },
@@ -95,5 +97,31 @@ describe.skipIf(!HAS_TOOLS)('the script that mounts disks', () => {
     expect(stderr).toContain('no file system that can be read');
     expect(readFileSync(own).equals(content)).toBe(true);
     expect(existsSync(join(root, 'state/boot'))).toBe(false);
+  });
+
+  it('has later boots turn the machine off when the first was ended while it waited, and only then', () => {
+    const { boot, disk, file, root, tool } = machine({ systemd: true });
+    const holds = () => {
+      const [, path = ''] =
+        /^ConditionPathExists=(.*)$/m.exec(file('units/holdfast-unmounted.service')) ?? [];
+      return existsSync(path);
+    };
+    tool('sleep', 'kill $PPID');
+    expect(boot('new').done).toBe('systemctl enable holdfast-unmounted.service\n');
+    expect(holds()).toBe(true);
+    const [, command = ''] = /^ExecStart=(.*)$/m.exec(file('units/holdfast-unmounted.service')) ?? [];
+    spawnSync('/bin/sh', ['-c', command], { env: { PATH: join(root, 'bin') } });
+    expect(file('log')).toBe('shutdown -h now\n');
+    disk('nvme1n1', 'vol0abc');
+    expect(boot('new').status).toBe(0);
+    expect(holds()).toBe(false);
+  });
+
+  it('gives systemd a program that names its interpreter, to grow file systems', () => {
+    const { boot, disk, file, root } = machine({ systemd: true });
+    disk('nvme1n1', 'vol0abc');
+    boot('new');
+    expect(file('units/holdfast-grow.service')).toContain(`ExecStart=${root}/state/grow\n`);
+    expect(file('state/grow')).toMatch(/^#!\/bin\/bash\n/);
   });
 });

@@ -54,10 +54,20 @@ mount_disk() {
 
 mkdir -p "$State"
 : >"$State/mounts"
+# Cloud-init runs user data at the first boot only. A machine that is stopped or rebooted before it has its disks would come up
+# without them, and look healthy.
+: >"$State/unmounted"
+if [ -d /run/systemd/system ]; then
+  printf '[Unit]\nConditionPathExists=%s\n[Service]\nType=oneshot\nExecStart=/bin/sh -c "%s"\nStandardOutput=journal+console\n[Install]\nWantedBy=multi-user.target\n' \
+    "$State/unmounted" 'echo holdfast: the first boot did not mount the volumes; shutdown -h now' >/etc/systemd/system/holdfast-unmounted.service
+  systemctl enable holdfast-unmounted.service
+fi
 for one in $Disks; do
   IFS=: read -r volume letter path state <<<"$one"
   mount_disk "$volume" "$letter" "$path" "$state"
 done
+rm "$State/unmounted"
+sync
 
 # A volume grows in use; its file system follows.
 cat >"$State/grow" <<'GROW'

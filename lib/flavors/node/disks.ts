@@ -1,9 +1,9 @@
 import type { Disk } from '../../ports/flavor.js';
 import { shellFile } from '../shell-file.js';
-import { bootScript } from './boot-script.js';
+import { bootScript, withoutComments } from './boot-script.js';
 import { KEPT_SCRIPT, keepScript } from './kept-script.js';
 
-const DISKS = shellFile(import.meta.url, './disks.sh').replace(/^#.*\n/gm, '');
+const DISKS = withoutComments(shellFile(import.meta.url, './disks.sh'));
 
 /**
  * A boot script that mounts these, and then runs `script` in whatever language it is; without them it never does. `Disks` has

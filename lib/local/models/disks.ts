@@ -26,11 +26,24 @@ export const bootDisks = (userData: string | undefined): readonly BootDisk[] => 
 export const volumeUnder = (disks: readonly BootDisk[] = [], folder: string): string | undefined =>
   disks.find(({ mount }) => `${folder}/`.startsWith(`${mount}/`))?.volume;
 
-/** Plays what boot scripts do with the disks that they wait for: one that may not be formatted and reads as zeros turns its machine off. */
-export const playDisks = ({ ec2 }: { readonly ec2: LocalEc2 }): void =>
+/**
+ * Plays what boot scripts do with the disks that they wait for. A machine turns itself off when one that may not be formatted reads as
+ * zeros, and at each later boot when its first has ended before it had them all.
+ */
+export const playDisks = ({ ec2 }: { readonly ec2: LocalEc2 }): void => {
+  /** By instance: the volumes that its first boot has not mounted. */
+  const unmounted = new Map<string, Set<string>>();
+  ec2.onBoot(({ id, userData }) => {
+    const left = unmounted.get(id);
+    if (left === undefined) unmounted.set(id, new Set(bootDisks(userData).map(({ volume }) => volume)));
+    else if (left.size > 0) ec2.others.shutDown(id);
+  });
+  ec2.onEnd(({ id }) => void unmounted.delete(id));
   ec2.onAttached(({ id, holds }, instance) => {
     const disk = bootDisks(instance.userData).find(({ volume }) => volume === id);
-    if (disk === undefined || instance.state !== 'running' || holds !== 'zeros') return;
-    if (disk.isNew) ec2.formatVolume(id);
-    else ec2.others.shutDown(instance.id);
+    if (disk === undefined || instance.state !== 'running') return;
+    if (holds === 'zeros' && !disk.isNew) return ec2.others.shutDown(instance.id);
+    if (holds === 'zeros') ec2.formatVolume(id);
+    unmounted.get(instance.id)?.delete(id);
   });
+};
