@@ -4,6 +4,7 @@ import type { Counts, Undone } from '../plan.js';
 import { isHeld, isRolling } from '../rollout.js';
 import { asideText, asideWord, toldAside } from '../set-aside.js';
 import { isExchanging } from './market-mix.js';
+import { lostOrUnread } from './quorum.js';
 import {
   hasDeclaredPlace,
   inBucket,
@@ -99,6 +100,7 @@ export const reasonsOf = (
     ...(['booting', 'unhealthy', 'unknown', 'absent', 'stopped', 'leaving'] as const).map((bucket) =>
       bucketLine(situation, bucket),
     ),
+    silentLine(situation, undone),
     ...asideLines(situation),
     ...evacuationLines(situation.zones, situation.members),
     counts.surplus > 0 && `${counts.surplus} more than declared`,
@@ -113,6 +115,15 @@ export const reasonsOf = (
     ),
   ];
   return lines.filter((line) => typeof line === 'string').slice(0, 20);
+};
+
+/** Nothing is done to a cluster of which nobody answers. That is said also where no action is wanted, or something else holds it back first. */
+const silentLine = (situation: Situation, undone: readonly Undone[]): string | undefined => {
+  if (situation.observed.cluster?.kind !== 'unreadable') return undefined;
+  if (inBucket(situation, 'healthy').length > 0 || inBucket(situation, 'unknown').length === 0)
+    return undefined;
+  const why = lostOrUnread(situation)?.why;
+  return why === undefined || undone.some((entry) => entry.why.includes(why)) ? undefined : why;
 };
 
 /** What users have set aside, for as long as it is. */
