@@ -1,4 +1,5 @@
 import { ConflictError } from '../../core/errors.js';
+import type { InstanceRecord } from '../../core/instance.js';
 import type { DestroyOrder, Order } from '../../core/order.js';
 import { KNOWN_MS } from '../../core/plan/may-serve.js';
 import { planGroup } from '../../core/plan/plan-group.js';
@@ -89,8 +90,13 @@ const planKnowing = async (state: PassState): Promise<Plan> => {
   return planNow(state);
 };
 
+/** One whose health is unknown may be as healthy as any; a warm one may have been started long before its record says so. */
+const mayBeHealthy = ({ health, state, warm, drawn }: InstanceRecord): boolean =>
+  health === 'healthy' ||
+  (health === 'unknown' && warm === undefined && (state === 'running' || drawn === true));
+
 const takesHealthy = ({ records }: PassState): ((action: Action) => boolean) => {
-  const healthy = new Set(records.filter(({ health }) => health === 'healthy').map(({ id }) => id));
+  const healthy = new Set(records.filter(mayBeHealthy).map(({ id }) => id));
   return (action) => action.kind !== 'launch' && healthy.has(action.instance);
 };
 
