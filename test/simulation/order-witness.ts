@@ -133,7 +133,7 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
     },
     command: async (id, change, guard) => {
       const record = await store.command(id, change, guard);
-      choose(change.adopting, record);
+      choose(change.revision === undefined ? change.adopting : record.adopting, record);
       note(record);
       return record;
     },
@@ -247,9 +247,9 @@ const checkEnds = (
       (allowance.places !== undefined && slot !== undefined && !allowance.places.includes(slot));
     const outdated =
       tags['infrakit.config.hash'] !== String(group.configHash) ||
-      (group.restartBefore !== undefined && sight.launchedAt < group.restartBefore + SKEW_MS) ||
+      (group.restartBefore !== undefined && truth.launchedAt(sight) < group.restartBefore + SKEW_MS) ||
       ('Lifetime' in Object(propertiesOf(parts.table, group)) &&
-        parts.now() - sight.launchedAt >= EARLIEST_END_MS) ||
+        parts.now() - truth.launchedAt(sight) >= EARLIEST_END_MS) ||
       isElsewhere(propertiesOf(parts.table, group), slot, sight.networkInterface);
     const named = group.destroying.some((it) => it.instance === instance);
     const guard = group.aside?.find((it) => it.instance === instance && it.as === 'protected');

@@ -233,6 +233,11 @@ export class Truth {
     );
   }
 
+  /** Its first launch: what EC2 shows as its launch time moves with each start. */
+  launchedAt({ id, launchedAt }: InstanceSight): number {
+    return this.#cloud.ec2.books.get(id)?.launchedAt ?? launchedAt;
+  }
+
   /** As long as EC2 describes it. */
   isSpot(id: string): boolean {
     return this.#cloud.ec2.instance(id)?.spotRequest !== undefined;

@@ -35,14 +35,15 @@ export const checkWarmEnds = (
   const { Warm } = Object(propertiesOf(table, group));
   const ended = new Set<string>(ends.map(({ instance }) => instance));
   const waiting = truth.waiting(stack, group.id);
-  for (const { id, state, tags, launchedAt } of waiting) {
+  for (const sight of waiting) {
+    const { id, state, tags } = sight;
     if (!ended.has(id) || state !== 'stopped' || truth.unchangedFor(id) <= blindMs) continue;
     // EC2 may have started it already: it counts as one of the others.
     if (group.orders.some((order) => order.kind === 'start' && order.instance === id)) continue;
     const isNamed = group.destroying.some(({ instance }) => instance === id);
     const isOutdated =
       tags['infrakit.config.hash'] !== String(group.configHash) ||
-      (group.restartBefore !== undefined && launchedAt < group.restartBefore + SKEW_MS);
+      (group.restartBefore !== undefined && truth.launchedAt(sight) < group.restartBefore + SKEW_MS);
     if (!isNamed && !isOutdated && waiting.length <= (Warm?.Size ?? 0))
       blame(
         'cause',
