@@ -258,6 +258,8 @@ export interface GroupRecord {
   readonly strangers?: readonly { readonly name: string; readonly absentSince: Instant }[];
   /** Since when passes have seen no member of a group that is being destroyed. */
   readonly emptySince?: Instant;
+  /** Members that were so new when the group was unwatched that reads may not show them, and until when. */
+  readonly young?: { readonly instances: readonly InstanceId[]; readonly until: Instant };
 
   // Anybody's, by counting up.
   readonly wake: number;

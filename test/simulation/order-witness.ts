@@ -44,9 +44,8 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
     known.set(key(record.id), { intent: record.intent, ...(fence === undefined ? {} : { fence }) });
   };
 
-  const choose = (adopting: readonly string[] = [], { id: group, configHash }: GroupRecord) => {
+  const choose = (adopting: readonly string[] = [], { configHash }: GroupRecord) => {
     for (const id of adopting) parts.truth.adopted.set(id, configHash);
-    parts.truth.watch(stack, group);
   };
 
   /** Their stand-ins may come when the zone is open again. */

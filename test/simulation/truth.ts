@@ -1,4 +1,3 @@
-import { OLDEST_READ_MS } from '../../lib/core/observation.js';
 import type { BookEntry } from '../../lib/local/ec2/books.js';
 import type { InstanceSight } from '../../lib/local/ec2/index.js';
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
@@ -30,8 +29,6 @@ export class Truth {
   readonly servedWith = new Set<string>();
   /** Their group was unwatched while they ran. */
   readonly #freed = new Set<string>();
-  /** Launched so shortly before their group was watched again that reads need not have shown them to it. */
-  readonly #overlooked = new Set<string>();
   readonly #served = new Set<string>();
   /** Ended, and the function that EC2's events go to has not looked it up since. */
   readonly #unheard = new Map<string, number>();
@@ -117,20 +114,9 @@ export class Truth {
     for (const { id } of this.members(stack, group)) this.#freed.add(id);
   }
 
-  /** Somebody commands a group, which may watch it again. */
-  watch(stack: string, group: string): void {
-    const since = this.#cloud.clock.now() - OLDEST_READ_MS;
-    for (const { id, launchedAt } of this.members(stack, group))
-      if (this.#freed.has(id) && launchedAt > since) this.#overlooked.add(id);
-  }
-
-  /**
-   * Nobody's: its group let it go, and whoever watched that again could not find it, by its tag or because reads were older than
-   * its launch. It is told of as foreign once it is shown.
-   */
+  /** Nobody's: its group let it go, and whoever watched that again could not find it by its tag. It is told of as foreign once it is shown. */
   isLeft(id: string, stack: string, group: string): boolean {
-    const isHidden = this.untagged.has(id) || this.#overlooked.has(id);
-    return this.#freed.has(id) && isHidden && !this.#isWatched(stack, group, id);
+    return this.#freed.has(id) && this.untagged.has(id) && !this.#isWatched(stack, group, id);
   }
 
   /** A user has taken it out of service, and its control plane has let it go. */

@@ -2,7 +2,7 @@ import { RefusedError } from '../../core/errors.js';
 import type { GroupRecord } from '../../core/group-record.js';
 import { declaredSize, type GroupSpec } from '../../core/group-spec.js';
 import type { GroupId, InstanceId, LogicalId } from '../../core/ids.js';
-import { type InstanceDescription, type InstanceRecord, isPresent } from '../../core/instance.js';
+import { type InstanceDescription, type InstanceRecord, isLive, isPresent } from '../../core/instance.js';
 import { placeOf } from '../../core/place-of.js';
 import { plural } from '../../core/plural.js';
 import {
@@ -39,6 +39,7 @@ export const findAdoption = async (
   const { allocation } = spec;
   const places = allocation.kind === 'logicalIds' ? allocation.logicalIds : undefined;
   const found = await runtime.instances.candidates([group]);
+  await requireShown(runtime, before, found);
   // Whoever detached it wants it back only by name.
   const detached = new Set(
     (before?.aside ?? []).filter(({ as }) => as === 'detached').map((it) => it.instance),
@@ -64,6 +65,26 @@ export const findAdoption = async (
     warm: adopted.length - serving.length,
     others: others.map(({ id }) => id),
   };
+};
+
+/** A read may be older than the launch of a member that the group has just let go. */
+const requireShown = async (
+  { clock, instances, stack }: Runtime,
+  before: GroupRecord | undefined,
+  found: readonly InstanceDescription[],
+): Promise<void> => {
+  if (before?.young === undefined || clock.now() >= before.young.until) return;
+  const listed = new Set(found.map(({ id }) => id));
+  const unlisted = before.young.instances.filter((id) => !listed.has(id));
+  if (unlisted.length === 0) return;
+  const isOthers = ({ state, tags }: InstanceDescription) =>
+    !isLive(state) || tags[GROUP_TAG] !== before.id || (tags[STACK_TAG] ?? stack) !== stack;
+  const others = new Set((await instances.byIds(unlisted)).filter(isOthers).map(({ id }) => id));
+  const unseen = unlisted.find((id) => !others.has(id));
+  if (unseen !== undefined)
+    throw new RefusedError(
+      `EC2 does not list ${unseen} yet, which group "${before.id}" launched just before it was unwatched: try again in a minute`,
+    );
 };
 
 const isUnowned = ({ tags }: InstanceDescription): boolean => tags[STACK_TAG] === undefined;

@@ -228,7 +228,9 @@ const changeOf = async (
     restartBefore: restartOf(request, record, before, parsed, entry),
     ...(looksUp ? { lookedUp: lookedUpBy(request, record, before, revision, entry) } : {}),
     ...adoptingWith(runtime, record, adoption),
-    ...(record !== undefined && record.watch !== 'watched' ? { destroying: [], emptySince: undefined } : {}),
+    ...(record !== undefined && record.watch !== 'watched'
+      ? { destroying: [], emptySince: undefined, young: undefined }
+      : {}),
     ...(request.naming === undefined ? {} : { destroying: withNamed(record, request.naming) }),
     fleetFreeze: fleet.freeze,
     ...(record?.watch === 'destroyed' ? forgotten(record, entry.at) : {}),

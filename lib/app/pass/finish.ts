@@ -3,6 +3,7 @@ import { groupEvent } from '../../core/group-event.js';
 import { FAR_AWAY, type GroupStatus, HISTORY_KEPT } from '../../core/group-record.js';
 import type { Instant } from '../../core/ids.js';
 import { type InstanceRecord, isPresent } from '../../core/instance.js';
+import { OLDEST_READ_MS } from '../../core/observation.js';
 import { ABSENT_TO_GONE_MS } from '../../core/plan/timers.js';
 import type { Plan } from '../../core/plan.js';
 import { resolvedOf, withServed } from '../../core/resolved.js';
@@ -175,6 +176,7 @@ const endOf = async (state: PassState, now: Instant): Promise<boolean> => {
   const open = group.orders.length + (group.volumeOrders ?? []).length;
   if (open > 0) return group.watch === 'free' || group.watch === 'destroyed';
   if (group.watch === 'freeing') {
+    await noteYoung(state, now);
     await forget(state);
     await saveGroup(state, { watch: 'free' }, true);
     return true;
@@ -198,6 +200,14 @@ const endOf = async (state: PassState, now: Instant): Promise<boolean> => {
   ]);
   await saveGroup(state, { watch: 'destroyed', alarm: false, emptySince: undefined }, true);
   return true;
+};
+
+/** Whoever watches the group again has to see these first: their places would be filled twice. */
+const noteYoung = async (state: PassState, now: Instant): Promise<void> => {
+  const young = state.records.filter((it) => isPresent(it) && now < it.launchedAt + OLDEST_READ_MS);
+  if (young.length === 0) return;
+  const until = Math.max(...young.map(({ launchedAt }) => launchedAt)) + OLDEST_READ_MS;
+  await saveGroup(state, { young: { instances: young.map(({ id }) => id), until } }, true);
 };
 
 const forget = async (state: PassState): Promise<void> => {

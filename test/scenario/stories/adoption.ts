@@ -160,6 +160,28 @@ export const adoption = () =>
       expect((await world.record('db')).orders).toEqual([]);
     });
 
+    scenario(
+      'it is not watched again before EC2 shows what it has just launched',
+      async (world) => {
+        world.faults.add({ kind: 'read-lag', ms: 120_000, forMs: 150_000 });
+        await world.commit(cattle('web', 2));
+        await world.until('both are launched', () => world.members('web').length === 2, 30);
+        const before = idsOf(world, 'web');
+        await world.api('Group.Unwatch', { ID: 'web' });
+        await world.until('it is free', async () => (await world.record('web')).watch === 'free', 60);
+        await expect(world.commit(cattle('web', 2))).rejects.toThrow(
+          /EC2 does not list i-\w+ yet.*try again/,
+        );
+        world.others.terminate(before[0] ?? '');
+        await world.advance(180);
+        expect((await world.commit(cattle('web', 2))).Plan).toContain('Adopting 1 instance');
+        await world.settle('web');
+        expect(idsOf(world, 'web')).toContain(before[1]);
+        expect((await world.record('web')).young).toBeUndefined();
+      },
+      { alone: true },
+    );
+
     scenario('it finds such a pet also by a commit that gives up the places of the others', async (world) => {
       const alone = pets('db', PET_ADDRESSES.slice(0, 1));
       await world.commit(alone);
