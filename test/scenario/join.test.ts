@@ -22,13 +22,16 @@ describe.each(['etcd', 'zookeeper', 'mysql'])('a group that joins a running clus
     await world.api('Group.Destroy', { ID: 'kv' });
     await world.until('it is gone', async () => (await world.record('kv')).watch === 'destroyed');
   };
-  /** @returns the old members, which nobody manages. */
-  const joined = async (world: World) => {
+  const foundOld = async (world: World) => {
     await world.commit(
       pets('old', OLD, { plugin, flavor: { Cluster: 'old', ...name }, properties: { Encryption: 'none' } }),
     );
     await world.settle('old');
     await world.api('Group.FreeGroup', { ID: 'old' });
+  };
+  /** @returns the old members, which nobody manages. */
+  const joined = async (world: World) => {
+    await foundOld(world);
     const { Plan } = await world.commit(group());
     expect(Plan).toContain('Joins the cluster of 10.0.1.5, 10.0.1.6, 10.0.1.7, and founds none');
     expect(Plan).not.toContain('Encrypted');
@@ -74,6 +77,20 @@ describe.each(['etcd', 'zookeeper', 'mysql'])('a group that joins a running clus
     },
     MODELS,
   );
+
+  // Galera needs three.
+  if (plugin !== 'mysql')
+    scenario(
+      'it is healthy with one member, whom no other of the group can confirm',
+      async (world) => {
+        await foundOld(world);
+        const flavor = { Cluster: 'kv', ...name, Join: OLD };
+        await world.commit(pets('kv', PET_ADDRESSES.slice(0, 1), { plugin, flavor }));
+        await world.settle('kv', 600);
+        expect(listed(world)).toHaveLength(4);
+      },
+      MODELS,
+    );
 
   scenario(
     'it founds nothing where nobody answers, and can be destroyed',

@@ -63,7 +63,7 @@ export const etcd: Flavor = {
 
   probe: (properties, context) => ({ kind: 'each', command: command(LOOK, properties, context) }),
 
-  judge: (_properties, _context, members, answer) => judgeMembers(members, answer),
+  judge: (properties, _context, members, answer) => judgeMembers(members, answer, joinsOf(properties)),
 
   members: (_properties, _context, answer) => viewOf(answer),
 

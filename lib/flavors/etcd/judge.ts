@@ -5,24 +5,31 @@ import type { Answer, Listed } from './look.js';
 import { type Answers, answersOf, isUp, leads, type Witness, witnessesOf } from './witnesses.js';
 
 /**
- * Healthy is a voter that has just read through a quorum and that another such one lists; or that is all of its cluster.
+ * Healthy is a voter that has just read through a quorum and that another such one lists; or that is all of its cluster
+ * beside the `old` members of one that was joined, which nobody asks.
  * Unhealthy is only who all such others say is not listed, a learner, or not seen to read.
  */
 export const judgeMembers = (
   members: readonly FlavorMember[],
   answer: ProbeAnswer,
+  old: readonly string[] = [],
 ): ReadonlyMap<InstanceId, HealthReport> => {
   const answers = answersOf(answer);
   const witnesses = witnessesOf(answers);
-  return new Map(members.map((member) => [member.id, reportOf(member, answers, witnesses)]));
+  return new Map(members.map((member) => [member.id, reportOf(member, answers, witnesses, old)]));
 };
 
-const reportOf = (member: FlavorMember, answers: Answers, witnesses: readonly Witness[]): HealthReport => {
+const reportOf = (
+  member: FlavorMember,
+  answers: Answers,
+  witnesses: readonly Witness[],
+  old: readonly string[],
+): HealthReport => {
   const own = answers.get(member.id);
   const address = member.privateIp ?? member.logicalId;
   const others = witnesses.filter(({ id }) => id !== member.id);
   const self = witnesses.find(({ id }) => id === member.id);
-  if (self !== undefined) return reader(self, others);
+  if (self !== undefined) return reader(self, others, old);
   if (own?.kind === 'look' && own.look.reads)
     return unknown('it reads through a quorum, but members differ about who is listed');
   const [witness] = others;
@@ -31,8 +38,8 @@ const reportOf = (member: FlavorMember, answers: Answers, witnesses: readonly Wi
   return byOthers(entries, own, witness.id);
 };
 
-const reader = ({ look }: Witness, others: readonly Witness[]): HealthReport => {
-  const voters = look.members.filter(({ votes }) => votes).length;
+const reader = ({ look }: Witness, others: readonly Witness[], old: readonly string[]): HealthReport => {
+  const voters = look.members.filter(({ votes, address = '' }) => votes && !old.includes(address)).length;
   if (others.length === 0 && voters > 1)
     return unknown('it reads through a quorum; no other member was there to confirm that it is listed');
   const leader = leads(look, look.self);

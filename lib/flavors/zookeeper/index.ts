@@ -70,7 +70,7 @@ export const zookeeper: Flavor = {
 
   probe: (properties, context) => ({ kind: 'each', command: command(LOOK, properties, context) }),
 
-  judge: (_properties, _context, members, answer) => judgeMembers(members, answer),
+  judge: (properties, _context, members, answer) => judgeMembers(members, answer, joinsOf(properties)),
 
   members: (_properties, { allocation }, answer) => viewOf(answer, addressesOf(allocation).length),
 

@@ -25,18 +25,19 @@ const looksOf = (answer: ProbeAnswer): Looks =>
 
 /**
  * Healthy is a server that serves and that another one, which serves, has as a participant in its configuration. Its own
- * word is enough only when it is the whole ensemble. One that is silent is judged by how it answers the others: that it
- * answers none takes the words of a majority.
+ * word is enough only when it is the whole ensemble, beside the `old` members of one that was joined, which nobody asks. One that is
+ * silent is judged by how it answers the others: that it answers none takes the words of a majority.
  */
 export const judgeMembers = (
   members: readonly FlavorMember[],
   answer: ProbeAnswer,
+  old: readonly string[] = [],
 ): ReadonlyMap<InstanceId, HealthReport> => {
   const looks = looksOf(answer);
   return new Map(
     members.map((member) => [
       member.id,
-      explained(reportOf(member, looks), outputsOf(answer).get(member.id)),
+      explained(reportOf(member, looks, old), outputsOf(answer).get(member.id)),
     ]),
   );
 };
@@ -47,13 +48,17 @@ const explained = (report: HealthReport, own: NodeOutput | undefined): HealthRep
   return why === undefined ? report : { ...report, reason: why };
 };
 
-const reportOf = ({ id, logicalId, privateIp }: FlavorMember, looks: Looks): HealthReport => {
+const reportOf = (
+  { id, logicalId, privateIp }: FlavorMember,
+  looks: Looks,
+  old: readonly string[],
+): HealthReport => {
   const address = privateIp ?? logicalId;
   const own = looks.get(id);
   const others = [...looks].filter(([other, look]) => other !== id && serves(look));
   const [first] = others;
   if (address === undefined) return { health: 'unknown', reason: 'its address is not known yet' };
-  if (first === undefined) return alone(address, own);
+  if (first === undefined) return alone(address, own, old);
   const [witness, { servers }] = first;
   const entries = others.flatMap(([, look]) => look.servers.filter((server) => server.address === address));
   const entry = entries.find(({ role }) => role === 'participant') ?? entries[0];
@@ -92,11 +97,11 @@ const DOES_NOT: Readonly<Record<Look['mode'], string>> = {
 };
 
 /** When no other that serves has answered. */
-const alone = (address: string, own: Look | undefined): HealthReport => {
+const alone = (address: string, own: Look | undefined, old: readonly string[]): HealthReport => {
   if (own === undefined) return { health: 'unknown', reason: 'neither it nor another that serves answered' };
   if (!serves(own))
     return { health: 'unknown', reason: `${DOES_NOT[own.mode]}, nor does another that answered` };
-  const [only, ...more] = own.servers;
+  const [only, ...more] = own.servers.filter((server) => !old.includes(server.address));
   if (only?.address === address && only.role === 'participant' && more.length === 0)
     return healthy(own.mode, only.id);
   return { health: 'unknown', reason: 'no other that serves answered' };
