@@ -1,7 +1,7 @@
 import { RefusedError } from '../../core/errors.js';
 import type { EventName } from '../../core/group-event.js';
 import type { GroupRecord } from '../../core/group-record.js';
-import { isHeld, type Rollout, type RolloutStatus } from '../../core/rollout.js';
+import { isHeld, isRolling, type Rollout, type RolloutStatus } from '../../core/rollout.js';
 import type { Params, Result } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
 import { command } from './command.js';
@@ -49,8 +49,9 @@ const heldRollout = ({ id, rollout }: GroupRecord): Rollout => {
   if (isHeld(rollout)) return rollout;
   if (rollout === undefined) throw new RefusedError(`group "${id}" was never updated: nothing to resume`);
   const { from, to, status } = rollout;
+  const how = isRolling(rollout) ? 'is under way' : 'has ended';
   throw new RefusedError(
-    `nothing to resume: the rollout of group "${id}" from revision ${from} to ${to} has ended: ${status}`,
+    `nothing to resume: the rollout of group "${id}" from revision ${from} to ${to} ${how}: ${status}`,
   );
 };
 

@@ -50,6 +50,7 @@ export const steering = () =>
           'group "web" is not being updated',
         );
         expect(await world.api('Group.Resume', { ID })).toEqual({ ID, Approved: false });
+        await expect(world.api('Group.Resume', { ID })).rejects.toThrow('1 to 2 is under way: running');
         await became(world, 'succeeded');
         await world.settle('web');
         expect(versions(world)).toEqual(['2', '2', '2']);
