@@ -103,7 +103,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'grow a quorum of two last',
-    file: 'lib/app/commit/commit-groups.ts',
+    file: 'lib/app/commit/commit-change.ts',
     find: 'return growsFirst ? undefined : basis;',
     replace: 'return growsFirst ? basis : basis;',
   },

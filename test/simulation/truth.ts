@@ -158,14 +158,14 @@ export class Truth {
 
   /**
    * Those that count against the ceiling. The stand-in of one that is stopped, or that EC2 has announced to take, comes first, a pet's does not.
-   * Of pets, with the `places` that are declared, one that nobody wants and that lost its tag holds up none, nor does one
+   * Of pets, with the `places` that are declared, one that nobody wants and that has lost its tag at some time holds up none (reads show late that it is back), nor does one
    * that was adopted without a place: an operator is told of both.
    */
   takingRoom(stack: string, group: string, places: readonly string[] | undefined): readonly InstanceSight[] {
     return this.members(stack, group).filter(({ id, state, tags }) => {
       const slot = tags['infrakit.logical_id'];
       if (places === undefined) return (state !== 'stopped' && !this.taken.has(id)) || slot !== undefined;
-      return slot !== undefined && (places.includes(slot) || tags['infrakit.group'] === group);
+      return slot !== undefined && (places.includes(slot) || !this.untagged.has(id));
     });
   }
 

@@ -4,7 +4,8 @@ import { type Allocation, declaredSize, followsLoad } from '../../core/group-spe
 import { type InstanceRecord, isPresent } from '../../core/instance.js';
 import { withAllocation } from '../../core/with-allocation.js';
 import type { Committed, Params } from '../api-types.js';
-import { answerTo, commitGroups, withNamed } from '../commit/commit-groups.js';
+import { withNamed } from '../commit/commit-change.js';
+import { answerTo, commitGroups } from '../commit/commit-groups.js';
 import { admissionOf } from '../commit/require-signed.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';

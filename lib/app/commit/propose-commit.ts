@@ -145,7 +145,8 @@ export const proposeCommit = async (
   });
   // What changes is the size that is in force, which `Scaling` may set apart from the declared one.
   const now = runtime.clock.now();
-  const [was, becomes] = [before && sizedNow(before, now, record), sizedNow(revision, now, record)];
+  const sized = record?.watch === 'destroyed' ? undefined : record;
+  const [was, becomes] = [before && sizedNow(before, now, sized), sizedNow(revision, now, sized)];
   const refusal = refusalOf({ record, before: was, revision: becomes, members, origin });
   const { outdated } = members;
   const changed = before === undefined || !isRepeated || adoption.ids.length > 0;

@@ -56,6 +56,13 @@ export interface RaisedAlarm {
  */
 export const SOON = 96;
 
+/** The same size, without what was counted towards a smaller one. */
+export const uncounted = ({ below: _, less: __, alarms, lifted, ...kept }: Scaled): Scaled => ({
+  ...kept,
+  ...(alarms === undefined ? {} : { alarms: alarms.map(({ overAt: _over, ...alarm }) => alarm) }),
+  ...(lifted === undefined ? {} : { lifted: { ...lifted, load: uncounted(lifted.load) } }),
+});
+
 export const dueOf = ({ below, less }: Scaled, afterSeconds: number) => [
   ...(below === undefined ? [] : [{ enough: below, at: below.since + afterSeconds * 1000 }]),
   ...(less === undefined ? [] : [{ enough: less, at: less.since + SOON * afterSeconds * 1000 }]),
