@@ -165,7 +165,8 @@ export class Truth {
     return this.members(stack, group).filter(({ id, state, tags }) => {
       const slot = tags['infrakit.logical_id'];
       if (places === undefined) return (state !== 'stopped' && !this.taken.has(id)) || slot !== undefined;
-      return slot !== undefined && (places.includes(slot) || !this.untagged.has(id));
+      const lostTag = this.untagged.has(id) || this.stoodBy.has(id);
+      return slot !== undefined && (places.includes(slot) || !lostTag);
     });
   }
 
