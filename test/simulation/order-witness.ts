@@ -45,7 +45,11 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
   };
 
   const choose = (adopting: readonly string[] = [], { configHash }: GroupRecord) => {
-    for (const id of adopting) parts.truth.adopted.set(id, configHash);
+    for (const id of adopting) {
+      parts.truth.adopted.set(id, configHash);
+      // No hook is asked about what is adopted.
+      parts.truth.unprepared.delete(id);
+    }
   };
 
   /** Their stand-ins may come when the zone is open again. */
