@@ -42,7 +42,7 @@ export const rolloutFacts = (
  */
 export const effectiveAllocation = (
   spec: GroupSpec,
-  group: Pick<GroupRecord, 'basis' | 'orders'>,
+  group: Pick<GroupRecord, 'basis' | 'orders' | 'volumes'>,
   rollout: Rollout | undefined,
   members: readonly Classified[],
 ): Allocation => {
@@ -62,6 +62,8 @@ export const effectiveAllocation = (
     ...had,
     ...staying.map((entry) => entry.member.logicalId),
     ...launches.map((order) => order.slot),
+    // Its cluster may still list it, and then gives up no other member before it is back.
+    ...(group.volumes ?? []).filter(({ current }) => current).map(({ slot }) => slot),
   ]);
   const kept = allocation.logicalIds.filter((id) => held.has(id));
   // An ID in the place of another is an exchange, not growth.
