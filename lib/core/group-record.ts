@@ -260,6 +260,8 @@ export interface GroupRecord {
   readonly emptySince?: Instant;
   /** Members that were so new when the group was unwatched that reads may not show them, and until when. */
   readonly young?: { readonly instances: readonly InstanceId[]; readonly until: Instant };
+  /** Pets that it had when it was unwatched. */
+  readonly freedPets?: readonly InstanceId[];
 
   // Anybody's, by counting up.
   readonly wake: number;

@@ -22,6 +22,8 @@ export interface Adoption {
   readonly warm?: number;
   /** Those of them with another config than is declared: they stay as they are. */
   readonly others: readonly InstanceId[];
+  /** Former pets that shut down: they are put on record too, so that their places stay empty until they are terminated. */
+  readonly ending?: readonly InstanceId[];
 }
 
 /**
@@ -64,7 +66,19 @@ export const findAdoption = async (
     ids: adopted.map(({ id }) => id),
     warm: adopted.length - serving.length,
     others: others.map(({ id }) => id),
+    ending: await endingPets(runtime, before, found),
   };
+};
+
+const endingPets = async (
+  { instances }: Runtime,
+  before: GroupRecord | undefined,
+  found: readonly InstanceDescription[],
+): Promise<readonly InstanceId[]> => {
+  const listed = new Set(found.map(({ id }) => id));
+  const unlisted = (before?.freedPets ?? []).filter((id) => !listed.has(id));
+  const shown = unlisted.length === 0 ? [] : await instances.byIds(unlisted);
+  return shown.filter(({ state }) => state === 'shutting-down').map(({ id }) => id);
 };
 
 /** A read may be older than the launch of a member that the group has just let go. */

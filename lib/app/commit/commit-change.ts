@@ -64,6 +64,7 @@ const watchedAgain = ({ scaled }: GroupRecord): GroupChange => ({
   destroying: [],
   emptySince: undefined,
   young: undefined,
+  freedPets: undefined,
   scaled: scaled && uncounted(scaled),
 });
 
@@ -140,7 +141,8 @@ const basisOf = (
 const SMALLEST_QUORUM = 3;
 
 /** What an earlier commit chose and no pass has seen yet stays chosen. A commit that chooses none does not race with passes for the list. */
-const adoptingWith = (runtime: Runtime, record: GroupRecord | undefined, { ids }: Adoption): GroupChange => {
+const adoptingWith = (runtime: Runtime, record: GroupRecord | undefined, adoption: Adoption): GroupChange => {
+  const ids = [...adoption.ids, ...(adoption.ending ?? [])];
   if (record?.watch === 'watched' && ids.length === 0) return {};
   const before = record?.watch === 'watched' ? record.adopting : [];
   const adopting = [...new Set([...before, ...ids])];

@@ -22,9 +22,11 @@ export const adoptChosen = async (state: PassState): Promise<void> => {
   const { adopting, id } = state.group;
   const now = clock.now();
   const known = new Set((await state.runtime.store.instances(id)).map((record) => record.id));
-  const found = seen.filter((instance) => isLive(instance.state) && !known.has(instance.id));
-  const records = found.map((instance) => adoptedRecord(state, instance, now));
-  await saveRecords(state, records);
+  const found = seen
+    .filter(({ id }) => !known.has(id))
+    .map((instance) => adoptedRecord(state, instance, now));
+  const records = found.filter((record) => isLive(record.state));
+  await saveRecords(state, [...records, ...found.filter(holdsPlace).map(asNoFailure)]);
   await tell(
     state.runtime,
     records.map((record) => adoptedEvent(state, record, now)),
@@ -36,6 +38,17 @@ export const adoptChosen = async (state: PassState): Promise<void> => {
   const left = now - since < OLDEST_READ_MS ? unseen : [];
   await saveGroup(state, { adopting: left, adoptingSince: left.length > 0 ? since : undefined }, true);
 };
+
+/** A pet's place is free when it is terminated, not before. */
+const holdsPlace = ({ state, logicalId }: InstanceRecord): boolean =>
+  state === 'shutting-down' && logicalId !== undefined;
+
+/** It ended before it was a member: neither breaker nor back-off counts it. */
+const asNoFailure = (record: InstanceRecord): InstanceRecord => ({
+  ...record,
+  everHealthy: false,
+  failureCounted: true,
+});
 
 /**
  * Tags what was chosen. When one of them has another owner by now, the others are still ours to take. @returns those that

@@ -176,7 +176,7 @@ const endOf = async (state: PassState, now: Instant): Promise<boolean> => {
   const open = group.orders.length + (group.volumeOrders ?? []).length;
   if (open > 0) return group.watch === 'free' || group.watch === 'destroyed';
   if (group.watch === 'freeing') {
-    await noteYoung(state, now);
+    await noteFreed(state, now);
     await forget(state);
     await saveGroup(state, { watch: 'free' }, true);
     return true;
@@ -202,12 +202,19 @@ const endOf = async (state: PassState, now: Instant): Promise<boolean> => {
   return true;
 };
 
-/** Whoever watches the group again has to see these first: their places would be filled twice. */
-const noteYoung = async (state: PassState, now: Instant): Promise<void> => {
+/** A list of live instances may lack the young, and lacks pets that shut down. Whoever watches the group again would fill their places twice. */
+const noteFreed = async (state: PassState, now: Instant): Promise<void> => {
   const young = state.records.filter((it) => isPresent(it) && now < it.launchedAt + OLDEST_READ_MS);
-  if (young.length === 0) return;
+  const pets = state.records.filter(
+    ({ logicalId, goneAt }) => logicalId !== undefined && goneAt === undefined,
+  );
+  if (young.length + pets.length === 0) return;
   const until = Math.max(...young.map(({ launchedAt }) => launchedAt)) + OLDEST_READ_MS;
-  await saveGroup(state, { young: { instances: young.map(({ id }) => id), until } }, true);
+  const noted = {
+    ...(young.length === 0 ? {} : { young: { instances: young.map(({ id }) => id), until } }),
+    ...(pets.length === 0 ? {} : { freedPets: pets.map(({ id }) => id) }),
+  };
+  await saveGroup(state, noted, true);
 };
 
 const forget = async (state: PassState): Promise<void> => {
