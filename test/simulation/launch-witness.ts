@@ -67,6 +67,7 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
             it.id !== entry.id &&
             it.state !== 'terminated' &&
             !it.foreign &&
+            !truth.isLeft(it.id, plane.stack, group) &&
             it.tagsAtLaunch['holdfast.stack'] === stack &&
             it.tagsAtLaunch['infrakit.group'] === group &&
             it.tagsAtLaunch['infrakit.logical_id'] === slot,

@@ -1,5 +1,6 @@
 import type { GroupRecord } from '../../lib/core/group-record.js';
 import { declaredSize } from '../../lib/core/group-spec.js';
+import { isLive } from '../../lib/core/instance.js';
 import type { Json } from '../../lib/core/json.js';
 import { endsInstance, type LaunchOrder, type Order, type StartOrder } from '../../lib/core/order.js';
 import { currentInvocation } from '../../lib/local/lambda/invocation.js';
@@ -113,8 +114,12 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
     },
     findInstance: async (id) => {
       const found = await store.findInstance(id);
-      if (found !== undefined) parts.truth.hear(id);
+      if (found !== undefined && !isLive(found.record.state)) parts.truth.hear(id);
       return found;
+    },
+    setTold: async (group, id, told) => {
+      await store.setTold(group, id, told);
+      if (!isLive(told.state)) parts.truth.hear(id);
     },
     putHook: async (group, id, field, value, before) => {
       if (field === 'serviceAnswer' && Object(value).result === 'done') parts.truth.unprepared.delete(id);
@@ -200,7 +205,12 @@ const checkLaunches = (
     .filter((sight) => places !== undefined || !isLeavingZone(group, parts.now())(sight));
   // The instance that has a pet's address may be one that nobody could find: its order waits, and adds none.
   const held = new Set(live.flatMap(({ tags }) => tags['infrakit.logical_id'] ?? []));
-  const waiting = new Set<string>(truth.waiting(stack, group.id).map(({ id }) => id));
+  const waiting = new Set<string>(
+    truth
+      .waiting(stack, group.id)
+      .filter((sight) => !isLeavingZone(group, parts.now())(sight))
+      .map(({ id }) => id),
+  );
   const starting = orders.filter((it) => it.kind === 'start' && waiting.has(it.instance)).length;
   const launching = orders
     .filter((it) => it.kind === 'launch')

@@ -30,7 +30,7 @@ export class Truth {
   /** Their group was unwatched while they ran. */
   readonly #freed = new Set<string>();
   readonly #served = new Set<string>();
-  /** Ended, and the function that EC2's events go to has not looked it up since. */
+  /** Ended, and the function that EC2's events go to has not put that on record since. */
   readonly #unheard = new Map<string, number>();
   /** When members that were stopped, and not warm, were started again. */
   readonly #startedAt = new Map<string, number>();
@@ -64,7 +64,7 @@ export class Truth {
     });
   }
 
-  /** Its event has come to the function that notes what events tell. */
+  /** What its event tells is on record. */
   hear(id: string): void {
     this.#unheard.delete(id);
   }
