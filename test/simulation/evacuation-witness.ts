@@ -7,6 +7,9 @@ import type { Rule } from './violation.js';
 /** Clocks of functions differ by up to so much. */
 const SKEW_MS = 5_000;
 
+/** An order may be written so long after it was planned: a pass lives for a minute. */
+export const PLANNED_MS = 60_000 + SKEW_MS;
+
 type Blame = (rule: Rule, message: string) => void;
 
 /** Zones that a group is to leave, surely. */
@@ -28,7 +31,7 @@ export const checkZones = (
 
 /** Whose stand-ins come first. */
 export const isLeavingZone = (group: GroupRecord, now: number) => {
-  const closed = new Set(evacuationsNow(group.evacuations, now - SKEW_MS).map(({ zone }) => zone));
+  const closed = new Set(evacuationsNow(group.evacuations, now - PLANNED_MS).map(({ zone }) => zone));
   return ({ zone }: Pick<InstanceSight, 'zone'>): boolean => closed.has(zone);
 };
 

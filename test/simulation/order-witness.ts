@@ -7,7 +7,7 @@ import { currentInvocation } from '../../lib/local/lambda/invocation.js';
 import type { MemoryTable } from '../../lib/local/memory-store.js';
 import type { GroupStore } from '../../lib/ports/group-store.js';
 import { type Allowance, allowanceInForce, largestStep, propertiesOf } from './budget.js';
-import { checkMove, checkZones, isLeavingZone } from './evacuation-witness.js';
+import { checkMove, checkZones, isLeavingZone, PLANNED_MS } from './evacuation-witness.js';
 import { EARLIEST_END_MS } from './generate-lifetime.js';
 import { checkDeadlines } from './hook-witness.js';
 import { checkBase } from './spot-witness.js';
@@ -197,7 +197,7 @@ const checkLaunches = (
     group.orders.flatMap((it) => (it.kind === 'destroy' && it.blocked ? [it.instance] : [])),
   );
   const { ceiling, places } = allowanceNow(parts, group);
-  const standing = places === undefined ? standingBy(group, parts.now() - SKEW_MS) : new Set<string>();
+  const standing = places === undefined ? standingBy(group, parts.now() - PLANNED_MS) : new Set<string>();
   const live = truth
     .takingRoom(stack, group.id, places)
     .filter(({ id }) => !stuck.has(id) && !standing.has(id))
