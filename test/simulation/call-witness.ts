@@ -64,7 +64,8 @@ export const witnessCalls = ({ cloud, planes, truth, blame }: Parts) => {
         const owner = tags['holdfast.stack'];
         if (owner !== undefined && owner !== plane.stack)
           blame('stranger', `${plane.stack} tags ${id} of ${owner}`);
-        if (owner === undefined && tags['infrakit.group'] === undefined)
+        // Reads may not show yet that one which a user had chosen has lost that tag.
+        if (owner === undefined && tags['infrakit.group'] === undefined && !truth.adopted.has(id))
           blame('stranger', `${plane.stack} tags ${id}, which has no group`);
         if (!truth.adopted.has(id) && Tags.some(({ Key }) => Key === 'holdfast.stack'))
           truth.adopted.set(id, '');
