@@ -274,7 +274,9 @@ const strays = ({ cloud, truth }: SimulatedWorld, plane: Plane): readonly Open[]
       const group = plane.table.groups.get(tagsAtLaunch['infrakit.group'] ?? '');
       if (group === undefined) return true;
       if (group.watch !== 'watched' || plane.table.instances.get(group.id)?.has(id)) return false;
-      if (truth.isDetached(id)) return !group.aside?.some(({ instance }) => instance === id);
+      // Without its group's tag it cannot be taken back: its user is told so, and it is nobody's.
+      if (truth.isDetached(id))
+        return !truth.untagged.has(id) && !group.aside?.some(({ instance }) => instance === id);
       return !truth.isLeft(id, plane.stack, group.id) || !group.foreign.some((foreign) => foreign === id);
     })
     .map(({ id }) => ({ rule: 'leftover', why: `${plane.stack}: ${id} is on no record` }));
