@@ -41,7 +41,7 @@ const reportOf = (
 const reader = ({ look }: Witness, others: readonly Witness[], old: readonly string[]): HealthReport => {
   const voters = look.members.filter(({ votes, address = '' }) => votes && !old.includes(address)).length;
   if (others.length === 0 && voters > 1)
-    return unknown('it reads through a quorum; no other member was there to confirm that it is listed');
+    return UNCONFIRMED;
   const leader = leads(look, look.self);
   return {
     health: 'healthy',
@@ -69,6 +69,13 @@ const byOthers = (
 
 /** Others reach it, so that only the question was lost. */
 const UNHEARD: HealthReport = { health: 'unknown', reason: 'it did not answer', unanswered: true };
+
+/** Others make its quorum, so that only their answers are missing: that is no ground to give it up. */
+const UNCONFIRMED: HealthReport = {
+  health: 'unknown',
+  reason: 'it reads through a quorum; no other member was there to confirm that it is listed',
+  unanswered: true,
+};
 
 const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason });
 

@@ -104,7 +104,9 @@ const alone = (address: string, own: Look | undefined, old: readonly string[]): 
   const [only, ...more] = own.servers.filter((server) => !old.includes(server.address));
   if (only?.address === address && only.role === 'participant' && more.length === 0)
     return healthy(own.mode, only.id);
-  return { health: 'unknown', reason: 'no other that serves answered' };
+  // Others make its quorum, so that only their answers are missing: that is no ground to give up a voter.
+  const unanswered = hasVote(own) ? { unanswered: true as const } : {};
+  return { health: 'unknown', reason: 'no other that serves answered', ...unanswered };
 };
 
 const healthy = (mode: Mode, server: string): HealthReport => ({
