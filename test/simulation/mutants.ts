@@ -31,6 +31,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'lib/app/pass/pass-state.ts',
     find: 'fence,\n    ...(asIntended',
     replace: '...(asIntended',
+    also: [{ file: 'lib/app/pass/pass-state.ts', find: '...editionOf(state.group, change),', replace: '' }],
     rule: 'fence',
   },
   {

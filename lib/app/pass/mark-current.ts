@@ -1,3 +1,4 @@
+import { runsOn } from '../../core/cluster.js';
 import { MOUNTED_WITHIN_MS } from '../../core/disks.js';
 import type { Instant } from '../../core/ids.js';
 import { type InstanceRecord, isPresent } from '../../core/instance.js';
@@ -18,6 +19,14 @@ export const markCurrent = async (state: PassState): Promise<void> => {
     );
     if (member === undefined) return volume.current === true;
     const isDeclared = revision.volumes?.some(({ name }) => name === volume.name) ?? false;
+    // An instance that has ended lets go of its volumes, and an old read may still show it running.
+    if (
+      isDeclared &&
+      member.disks?.since === undefined &&
+      member.disks?.why === 'lost' &&
+      !isReachable(state, member)
+    )
+      return volume.current === true;
     return isDeclared && servesWith(member, volume, now);
   };
   if (group.volumes.every((volume) => isCurrent(volume) === (volume.current === true))) return;
@@ -27,6 +36,9 @@ export const markCurrent = async (state: PassState): Promise<void> => {
   });
   await saveGroup(state, { volumes }, false);
 };
+
+const isReachable = ({ cluster }: PassState, member: InstanceRecord): boolean =>
+  cluster?.kind === 'read' && cluster.members.some((listed) => listed.reachable && runsOn(member, listed));
 
 /** A read that does not show what it had proves nothing. */
 const servesWith = ({ disks }: InstanceRecord, { blank, current }: VolumeRecord, now: Instant): boolean => {
