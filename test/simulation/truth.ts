@@ -21,6 +21,8 @@ export class Truth {
   readonly stoodBy = new Set<string>();
   /** Running, and nobody has answered yet that they may serve. */
   readonly unprepared = new Set<string>();
+  /** Warm members that we ended before their start was settled: they hold up no launch, whether EC2 had started them or not. */
+  readonly overruled = new Set<string>();
   /** Ended by us because their group had too many. */
   readonly surplus = new Set<string>();
   /** Others took their group's tag away at some time. */
@@ -164,6 +166,7 @@ export class Truth {
   takingRoom(stack: string, group: string, places: readonly string[] | undefined): readonly InstanceSight[] {
     return this.members(stack, group).filter(({ id, state, tags }) => {
       const slot = tags['infrakit.logical_id'];
+      if (this.overruled.has(id)) return false;
       if (places === undefined) return (state !== 'stopped' && !this.taken.has(id)) || slot !== undefined;
       const lostTag = this.untagged.has(id) || this.stoodBy.has(id);
       return slot !== undefined && (places.includes(slot) || !lostTag);

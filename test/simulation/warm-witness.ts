@@ -34,6 +34,8 @@ export const checkWarmEnds = (
   if (group.watch !== 'watched') return;
   const { Warm } = Object(propertiesOf(table, group));
   const ended = new Set<string>(ends.map(({ instance }) => instance));
+  for (const order of group.orders)
+    if (order.kind === 'start' && ended.has(order.instance)) truth.overruled.add(order.instance);
   const waiting = truth.waiting(stack, group.id);
   for (const sight of waiting) {
     const { id, state, tags } = sight;
