@@ -40,8 +40,7 @@ const reportOf = (
 
 const reader = ({ look }: Witness, others: readonly Witness[], old: readonly string[]): HealthReport => {
   const voters = look.members.filter(({ votes, address = '' }) => votes && !old.includes(address)).length;
-  if (others.length === 0 && voters > 1)
-    return UNCONFIRMED;
+  if (others.length === 0 && voters > 1) return UNCONFIRMED;
   const leader = leads(look, look.self);
   return {
     health: 'healthy',
