@@ -16,20 +16,18 @@ export interface Shift {
   readonly from: number;
   readonly to: number;
   readonly step: number;
+  readonly crowded?: boolean;
 }
 
 type OnReport = (report: Report) => 'go on' | 'stop';
 
 /** Plays the stories of many seeds, a process for each core. Ends early when `onReport` says so. */
-export const playAll = (
-  seeds: Pick<Shift, 'from' | 'to'>,
-  onReport: OnReport,
-  mutant?: Mutant,
-): Promise<void> => withBundled('./worker.ts', mutant, (program) => playBy(program, seeds, onReport));
+export const playAll = (seeds: Omit<Shift, 'step'>, onReport: OnReport, mutant?: Mutant): Promise<void> =>
+  withBundled('./worker.ts', mutant, (program) => playBy(program, seeds, onReport));
 
 const playBy = async (
   program: string,
-  { from, to }: Pick<Shift, 'from' | 'to'>,
+  { from, to, crowded = false }: Omit<Shift, 'step'>,
   onReport: OnReport,
 ): Promise<void> => {
   const count = Math.min(availableParallelism(), Math.max(1, to - from));
@@ -51,7 +49,7 @@ const playBy = async (
                 ? resolve()
                 : reject(new Error(`a worker ended with ${code ?? signal}`)),
             );
-            worker.send({ from: from + index, to, step: count } satisfies Shift);
+            worker.send({ from: from + index, to, step: count, crowded } satisfies Shift);
           }),
       ),
     );

@@ -76,18 +76,23 @@ const shortStory = (seed: number): Story => {
     ...refreshIn(seed, lengthMs),
   );
   const all = scalingIn(seed, steps, lengthMs);
-  const rules = all.flatMap((step) => (step.do === 'fault' ? [step.rule] : []));
   return {
     seed,
     skewMs: luck.chance(0.3) ? 5_000 : 0,
-    lagMs: lagOf(rules),
+    lagMs: lagOf(all),
     models: models || hasKept(seed),
     steps: all,
   };
 };
 
-const lagOf = (rules: readonly FaultRule[]): number =>
-  Math.max(0, ...rules.map((rule) => (rule.kind === 'read-lag' || rule.kind === 'stale-read' ? rule.ms : 0)));
+/** How old a read may be in a story of these steps. */
+export const lagOf = (steps: readonly Step[]): number => {
+  const rules = steps.flatMap((step) => (step.do === 'fault' ? [step.rule] : []));
+  return Math.max(
+    0,
+    ...rules.map((rule) => (rule.kind === 'read-lag' || rule.kind === 'stale-read' ? rule.ms : 0)),
+  );
+};
 
 const castsOf = (luck: Dice, models: boolean): Cast[] => {
   const cast = (plane: PlaneName, group: string, wanted: Wanted): Cast => ({
@@ -271,7 +276,7 @@ const operationOf = (luck: Dice, { plane }: Cast): Action => {
 };
 
 /** Kinds of faults that this story has; a few at most. */
-const temperOf = (luck: Dice): readonly FaultRule['kind'][] => {
+export const temperOf = (luck: Dice): readonly FaultRule['kind'][] => {
   const all: FaultRule['kind'][] = [
     'read-lag',
     'stale-read',

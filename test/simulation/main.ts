@@ -1,10 +1,11 @@
-/** `npm run simulate -- --seeds N [--from S]`, or one story again: `--seed S [--steps 0,3,7] [--trace] [--mutant NAME]`. */
+/** `npm run simulate -- --seeds N [--from S]`, or one story again: `--seed S [--steps 0,3,7] [--trace] [--mutant NAME]`; both take `--crowded`. */
 
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { withBundled } from './bundled.js';
 import { playAll, type Report } from './crew.js';
 import { storyOf } from './generate.js';
+import { crowdedStoryOf } from './generate-crowded.js';
 import { MUTANTS } from './mutants.js';
 import { runStory } from './run-story.js';
 import { onlySteps, shrink } from './shrink.js';
@@ -21,9 +22,13 @@ const { values } = parseArgs({
     steps: { type: 'string' },
     mutant: { type: 'string' },
     trace: { type: 'boolean', default: false },
+    crowded: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
 });
+
+const chosenStory = values.crowded ? crowdedStoryOf : storyOf;
+const COMMAND = `npm run simulate --${values.crowded ? ' --crowded' : ''}`;
 
 const told = ({ rule, message, at }: Violation): string =>
   `${(at / 1000).toFixed(3)} s: ${RULES[rule]}\n  ${rule}: ${message}`;
@@ -41,7 +46,7 @@ const playMany = async (from: number, count: number): Promise<number> => {
   const digests = new Map<number, string>();
   let played = 0;
   const startedAt = Date.now();
-  await playAll({ from, to: from + count }, (report) => {
+  await playAll({ from, to: from + count, crowded: values.crowded }, (report) => {
     played += 1;
     digests.set(report.seed, report.digest);
     if (report.violations.length > 0) failed.push(report);
@@ -51,12 +56,11 @@ const playMany = async (from: number, count: number): Promise<number> => {
   });
   for (const [seed, digest] of digests) {
     if (seed % AGAIN_EVERY !== 0) continue;
-    const again = await runStory(storyOf(seed));
+    const again = await runStory(chosenStory(seed));
     if (again.digest !== digest) throw new Error(`seed ${seed} gave ${digest}, and then ${again.digest}`);
   }
   for (const report of failed.slice(0, MOST_EXPLAINED)) await explain(report);
-  for (const { seed } of failed.slice(MOST_EXPLAINED))
-    say(`again: npm run simulate -- --seed ${seed} --trace`);
+  for (const { seed } of failed.slice(MOST_EXPLAINED)) say(`again: ${COMMAND} --seed ${seed} --trace`);
   say(`${played} stories, ${failed.length} failed, ${Math.round((Date.now() - startedAt) / 1000)} s`);
   return failed.length === 0 && played === count ? 0 : 1;
 };
@@ -67,11 +71,11 @@ const MOST_EXPLAINED = 3;
 /** Tells the shortest story that still fails, and how it is played again. */
 const explain = async ({ seed, violations: [first] }: Report): Promise<void> => {
   if (first === undefined) return;
-  const story = storyOf(seed);
+  const story = chosenStory(seed);
   const kept = await shrink(story, first.rule);
   say(`\nseed ${seed}: ${told(first)}`);
   tell(onlySteps(story, kept));
-  say(`again: npm run simulate -- --seed ${seed} --steps ${kept.join(',')} --trace`);
+  say(`again: ${COMMAND} --seed ${seed} --steps ${kept.join(',')} --trace`);
 };
 
 const runBroken = (story: Story, name: string): ReturnType<typeof runStory> => {
@@ -83,7 +87,7 @@ const runBroken = (story: Story, name: string): ReturnType<typeof runStory> => {
 };
 
 const playOne = async (seed: number): Promise<number> => {
-  const whole = storyOf(seed);
+  const whole = chosenStory(seed);
   const story = values.steps === undefined ? whole : onlySteps(whole, values.steps.split(',').map(Number));
   if (values.json) {
     say(JSON.stringify(story, undefined, 2));

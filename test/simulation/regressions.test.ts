@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { storyOf } from './generate.js';
+import { crowdedStoryOf } from './generate-crowded.js';
 import { runStory } from './run-story.js';
 import type { Story } from './story.js';
 
@@ -35,6 +36,14 @@ describe('the simulation', () => {
     for (let seed = 1; seed <= FIRST; seed += 1) {
       const { violations } = await runStory(storyOf(seed));
       expect(violations, `seed ${seed}: npm run simulate -- --seed ${seed}`).toEqual([]);
+    }
+  });
+
+  it('holds them in the first crowded stories, each of which is about one group', async () => {
+    for (let seed = 1; seed <= FIRST; seed += 1) {
+      const story = crowdedStoryOf(seed);
+      expect(new Set(story.steps.flatMap((step) => ('group' in step ? [step.group] : []))).size).toBe(1);
+      expect((await runStory(story)).violations, `npm run simulate -- --crowded --seed ${seed}`).toEqual([]);
     }
   });
 });

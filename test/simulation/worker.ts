@@ -1,17 +1,18 @@
 /** Plays the stories of the seeds that its parent names, and tells how each went. */
 import type { Report, Shift } from './crew.js';
 import { storyOf } from './generate.js';
+import { crowdedStoryOf } from './generate-crowded.js';
 import { runStory } from './run-story.js';
 
 // Its parent may be stopped at any time.
 process.once('disconnect', () => process.exit());
-process.once('message', ({ from, to, step }: Shift) => {
-  void play(from, to, step).then(() => process.exit(0));
+process.once('message', (shift: Shift) => {
+  void play(shift).then(() => process.exit(0));
 });
 
-const play = async (from: number, to: number, step: number): Promise<void> => {
+const play = async ({ from, to, step, crowded }: Shift): Promise<void> => {
   for (let seed = from; seed < to; seed += step) {
-    const { digest, violations } = await runStory(storyOf(seed));
+    const { digest, violations } = await runStory((crowded ? crowdedStoryOf : storyOf)(seed));
     const report: Report = { seed, digest, violations };
     await new Promise<void>((resolve) => process.send?.(report, () => resolve()));
   }
