@@ -171,24 +171,31 @@ const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';
 export const isSkipped = ({ revision }: PassState, { context }: Pick<DrainOrder, 'context'>): boolean =>
   context === 'rolling_update' && revision.spec.updating.skipDrain;
 
+const isFailureOfRoll = ({ failed, neverCameUp, order }: Ended): boolean =>
+  failed && !neverCameUp && order.context === 'rolling_update';
+
+/** A rollout before the one under way has ordered it. */
+const isOfEarlier = (state: PassState, { order }: Ended): boolean =>
+  order.at < (rollingOf(state)?.startedAt ?? 0);
+
 /** The rollout with the failed drains that it ordered counted; `undefined` when there are none. */
 const countDrainFailures = (state: PassState, ends: readonly Ended[]): Rollout | undefined => {
   const rollout = rollingOf(state);
   const failed = ends
-    .filter((end) => end.failed && !end.neverCameUp && end.order.context === 'rolling_update')
+    .filter((end) => isFailureOfRoll(end) && !isOfEarlier(state, end))
     .map(({ order }) => order.instance);
   return rollout === undefined || failed.length === 0 ? undefined : withFailedDrains(rollout, failed);
 };
 
-/** As in InfraKit, an instance whose drain failed stays when that ends the rolling update. */
-const isKept = (
-  { revision }: PassState,
-  rollout: Rollout | undefined,
-  { order, failed, refused }: Ended,
-): boolean => {
-  if (refused) return true;
+/**
+ * As in InfraKit, an instance whose drain failed stays when that ends the rolling update. So does one whose drain an earlier rollout
+ * had ordered: the one under way makes its own try.
+ */
+const isKept = (state: PassState, rollout: Rollout | undefined, end: Ended): boolean => {
+  const { order, failed, refused } = end;
+  if (refused || (isFailureOfRoll(end) && isOfEarlier(state, end))) return true;
   if (rollout === undefined || !failed || order.context !== 'rolling_update') return false;
-  const { maxFailures, onFailure } = revision.spec.updating;
+  const { maxFailures, onFailure } = state.revision.spec.updating;
   return rollout.failures > maxFailures && (onFailure !== 'continue' || rollout.isRollback);
 };
 
