@@ -37,6 +37,8 @@ export const witnessLaunches = ({ cloud, planes, truth, blame, note }: Parts): v
   const wastedLaunches = ({ stack }: Plane, group: string): number =>
     truth
       .shown(stack, group, ORDERED_MS)
+      // What was declared is remembered for twice as long, so also what these were ordered by.
+      .filter(({ launchedAt }) => launchedAt > cloud.clock.now() - ORDERED_MS / 2)
       .filter(({ id, endedBy }) => endedBy === 'api' && !truth.leaving.has(id))
       .filter(({ launchedAt, endedAt = launchedAt }) => endedAt - launchedAt < YOUNG_MS).length;
   cloud.ec2.books.onChange((entry, before) => {
