@@ -15,7 +15,7 @@ export interface Wake {
   readonly expects?: { readonly instance: InstanceId; readonly state: InstanceState };
   /** Asks for no pass but for the rest of this commit, whose writer was cut off; `group` is one of its groups. */
   readonly commit?: string;
-  /** When the event that caused it happened, for the detection's latency. */
+  /** When the event that caused it happened, for the detection's latency; or when the sweep saw what `impaired` says. */
   readonly happenedAt?: Instant;
 }
 

@@ -19,6 +19,8 @@ import { tidyCluster } from './tidy-cluster.js';
 /** How long, and how often, a pass waits for EC2 to show what its own event told. */
 const EVENT_LAG_MS = 7_000;
 const EVENT_LOOK_MS = 1_000;
+/** A sweep's word that nothing has changed holds until the next sweep. The wake of a pass that failed comes again later than that. */
+const SAME_FOR_MS = 60_000;
 
 /**
  * Reads what EC2 shows, and again each second while its reads lag behind the event that woke the pass; after seven seconds that is
@@ -94,8 +96,10 @@ const see = async (state: PassState, wake: Wake, stepping: boolean): Promise<voi
 
 /** What their flavor knows of the members. */
 const ask = async (state: PassState, wake: Wake): Promise<void> => {
+  const now = state.runtime.clock.now();
+  const isLate = wake.impaired === 'same' && now - (wake.happenedAt ?? now) > SAME_FOR_MS;
   state.asked = wake.impaired === 'same';
-  if (needsProbe(state, wake)) await askAll(state);
+  if (isLate || needsProbe(state, wake)) await askAll(state);
 };
 
 export const askAll = async (state: PassState): Promise<void> => {

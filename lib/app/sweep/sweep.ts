@@ -177,7 +177,8 @@ const wakeFor = (
   const impaired = seen.impaired && impairedOf(group, shown, seen);
   const changed = impaired !== undefined && isChanged(group, impaired, seen);
   if (!changed && !due && fleetDigest(listed) === group.digest) return undefined;
-  return { group: group.id, ...(impaired === undefined ? {} : { impaired: changed ? 'changed' : 'same' }) };
+  if (impaired === undefined) return { group: group.id };
+  return { group: group.id, ...(changed ? { impaired: 'changed' } : { impaired: 'same', happenedAt: now }) };
 };
 
 /** Somebody has taken a volume from a member. */
