@@ -117,7 +117,7 @@ export const reasonsOf = (
   return lines.filter((line) => typeof line === 'string').slice(0, 20);
 };
 
-/** Nothing is done to a cluster of which nobody answers. That is said also where no action is wanted, or something else holds it back first. */
+/** Says that no member of the cluster answers, unless the reason of a deferred action says so already. */
 const silentLine = (situation: Situation, undone: readonly Undone[]): string | undefined => {
   if (situation.observed.cluster?.kind !== 'unreadable') return undefined;
   if (inBucket(situation, 'healthy').length > 0 || inBucket(situation, 'unknown').length === 0)

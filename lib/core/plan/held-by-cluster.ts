@@ -39,10 +39,7 @@ const dataFirst = (situation: Situation, part: Part): Part => {
   if (observed.cluster?.kind === 'read' || known.size === 0) return part;
   const [actions, others] = divided(part.actions, known);
   if (others.length === 0) return part;
-  const first = `members whose volumes hold data come first: ${[...known].join(', ')}`;
-  // They may be there already, and silent: then an operator has to know that.
-  const unread = lostOrUnread(situation);
-  const why = unread === undefined ? first : `${unread.why}; ${first}`;
+  const why = `members whose volumes hold data come first: ${[...known].join(', ')}`;
   return { actions, undone: [...part.undone, deferred(`launch ${countOf(others)}`, why)] };
 };
 
