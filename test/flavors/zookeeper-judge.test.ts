@@ -145,6 +145,13 @@ describe('zookeeper judges', () => {
     );
   });
 
+  it('a voter that serves as unanswered while no other confirms it, so that it is not given up', () => {
+    const first = (own: string) =>
+      zookeeper.judge({}, IN, MEMBERS, answers(own, '-', '-')).get(instanceId('i-1'));
+    expect(first('leader 123')).toMatchObject({ health: 'unknown', unanswered: true });
+    expect(first('follower 23')?.unanswered).toBeUndefined();
+  });
+
   it('one whose address is not known yet as unknown', () => {
     const { id } = MEMBERS[0] as FlavorMember;
     expect(
