@@ -15,7 +15,7 @@ import type { Key } from './dynamo-keys.js';
 
 export type Item = Readonly<Record<string, unknown>>;
 
-/** An update of named attributes: `undefined` removes. `raise` counts up by one, from 0, `copy` takes another attribute's value from before. */
+/** An update of named attributes: `undefined` removes. `raise` adds one (an absent attribute counts as 0), `copy` takes another attribute's value from before. */
 export interface Attributes {
   readonly set?: Item;
   /** Set only where the item has none yet. */

@@ -202,7 +202,10 @@ const endOf = async (state: PassState, now: Instant): Promise<boolean> => {
   return true;
 };
 
-/** A list of live instances may lack the young, and lacks pets that shut down. Whoever watches the group again would fill their places twice. */
+/**
+ * The commit that watches the group again lists live instances. That list can miss new instances, and omits pets that are shutting down.
+ * Their ids are kept, so that their places are not filled twice.
+ */
 const noteFreed = async (state: PassState, now: Instant): Promise<void> => {
   const young = state.records.filter((it) => isPresent(it) && now < it.launchedAt + OLDEST_READ_MS);
   const pets = state.records.filter(

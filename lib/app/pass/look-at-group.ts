@@ -19,7 +19,7 @@ import { tidyCluster } from './tidy-cluster.js';
 /** How long, and how often, a pass waits for EC2 to show what its own event told. */
 const EVENT_LAG_MS = 7_000;
 const EVENT_LOOK_MS = 1_000;
-/** A sweep's word that nothing has changed holds until the next sweep. The wake of a pass that failed comes again later than that. */
+/** How long a wake's hint that health is the `same` is believed. After a failed pass, the queue delivers the wake again later than this. */
 const SAME_FOR_MS = 60_000;
 
 /**

@@ -90,7 +90,7 @@ const planKnowing = async (state: PassState): Promise<Plan> => {
   return planNow(state);
 };
 
-/** One whose health is unknown may be as healthy as any; a warm one may have been started long before its record says so. */
+/** Unknown health counts when the instance runs. A member that was started from the warm ones (`drawn`) can run while its record says pending. */
 const mayBeHealthy = ({ health, state, warm, drawn }: InstanceRecord): boolean =>
   health === 'healthy' ||
   (health === 'unknown' && warm === undefined && (state === 'running' || drawn === true));

@@ -54,8 +54,8 @@ mount_disk() {
 
 mkdir -p "$State"
 : >"$State/mounts"
-# Cloud-init runs user data at the first boot only. A machine that is stopped or rebooted before it has its disks would come up
-# without them, and look healthy.
+# By default user data runs at the first boot only (EC2 User Guide, user data of Linux instances). A machine that is stopped or
+# rebooted before it has its disks would come up without them, and look healthy.
 : >"$State/unmounted"
 if [ -d /run/systemd/system ]; then
   printf '[Unit]\nConditionPathExists=%s\n[Service]\nType=oneshot\nExecStart=/bin/sh -c "%s"\nStandardOutput=journal+console\n[Install]\nWantedBy=multi-user.target\n' \
