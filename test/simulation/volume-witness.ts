@@ -42,6 +42,10 @@ export const watchVolumes = (
 export const witnessVolumes = ({ cloud, truth, blame }: Parts) => {
   const { ec2 } = cloud;
   const formatted = new Map<string, number>();
+  const isLeft = (id: string, successor: string): boolean => {
+    const { 'holdfast.stack': stack = '', 'infrakit.group': group = '' } = truth.tagsOf(successor) ?? {};
+    return truth.isLeft(id, stack, group);
+  };
   ec2.books.onChange((entry, before) => {
     if (before !== undefined) return;
     const disks = bootDisks(ec2.instance(entry.id)?.userData);
@@ -51,12 +55,10 @@ export const witnessVolumes = ({ cloud, truth, blame }: Parts) => {
         blame('zone', `${entry.id} is launched in ${entry.zone}, ${id} is in ${volume.zone}`);
       const other = ec2
         .instances()
-        .find(
-          (one) =>
-            one.id !== entry.id &&
-            one.state !== 'terminated' &&
-            bootDisks(one.userData).some((disk) => disk.volume === id),
-        );
+        .filter((one) => one.id !== entry.id && one.state !== 'terminated')
+        .filter((one) => bootDisks(one.userData).some((disk) => disk.volume === id))
+        // Nothing is attached to an instance that was left behind: it can write only to what it has already.
+        .find((one) => !isLeft(one.id, entry.id) || volume?.attachment?.instance === one.id);
       if (other !== undefined)
         blame('disk', `${entry.id} is launched for ${id}, which ${other.id} may write to`);
     }
