@@ -182,6 +182,29 @@ export const adoption = () =>
       { alone: true },
     );
 
+    scenario(
+      'it keeps the places of pets that shut down, and holds their ends against nobody',
+      async (world) => {
+        await world.commit(pets('db', PET_ADDRESSES));
+        await world.settle('db');
+        const ending = idsOf(world, 'db').slice(0, 2);
+        await world.api('Group.Unwatch', { ID: 'db' });
+        await world.until('it is free', async () => (await world.record('db')).watch === 'free', 120);
+        world.faults.add({ kind: 'slow-shutdown', ms: 120_000, times: 2 });
+        for (const id of ending) world.others.terminate(id);
+        await world.advance(10);
+        await world.commit(pets('db', PET_ADDRESSES));
+        await world.advance(90);
+        expect((await world.record('db')).orders).toEqual([]);
+        await world.until('both places are filled', () => world.members('db').length === 3, 120);
+        const { backoff, breaker } = await world.record('db');
+        expect(backoff.failures).toBe(0);
+        expect(breaker).toEqual({});
+        await world.settle('db');
+      },
+      { alone: true },
+    );
+
     scenario('it finds such a pet also by a commit that gives up the places of the others', async (world) => {
       const alone = pets('db', PET_ADDRESSES.slice(0, 1));
       await world.commit(alone);

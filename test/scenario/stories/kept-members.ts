@@ -62,6 +62,20 @@ export const keptMembers = ({ name, mount, flavor = {} }: Software) => {
     );
 
     scenario(
+      'one that serves on without its volume leaves that volume behind',
+      async (world) => {
+        await formed(world);
+        const current = async () => ((await world.record(ID)).volumes ?? []).filter((it) => it.current);
+        const [taken, ...others] = await current();
+        expect(others).toHaveLength(2);
+        world.others.detachVolume(taken?.id ?? '');
+        await world.advance(110);
+        expect(await current()).toEqual(others);
+      },
+      { models: true, alone: true },
+    );
+
+    scenario(
       'they bring their cluster back by themselves when all were terminated at once',
       async (world) => {
         const members = await formed(world);
