@@ -1,3 +1,4 @@
+import { withLeftWith } from '../../core/disks.js';
 import { fleetDigest } from '../../core/fleet-digest.js';
 import { groupEvent } from '../../core/group-event.js';
 import { FAR_AWAY, type GroupStatus, HISTORY_KEPT } from '../../core/group-record.js';
@@ -213,9 +214,11 @@ const noteFreed = async (state: PassState, now: Instant): Promise<void> => {
   );
   if (young.length + pets.length === 0) return;
   const until = Math.max(...young.map(({ launchedAt }) => launchedAt)) + OLDEST_READ_MS;
+  const volumes = (state.group.volumes ?? []).map((volume) => withLeftWith(volume, state.records));
   const noted = {
     ...(young.length === 0 ? {} : { young: { instances: young.map(({ id }) => id), until } }),
     ...(pets.length === 0 ? {} : { freedPets: pets.map(({ id }) => id) }),
+    ...(volumes.length === 0 ? {} : { volumes }),
   };
   await saveGroup(state, noted, true);
 };

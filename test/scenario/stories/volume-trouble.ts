@@ -6,8 +6,18 @@ import type { World } from '../../support/world.js';
 
 const [A, B] = PET_ADDRESSES;
 
-const db = (...ids: readonly string[]) =>
-  pets('db', ids, { instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 100 } } } } });
+const instance = { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 100 } } } };
+const db = (...ids: readonly string[]) => pets('db', ids, { instance });
+const CONFIGS = [
+  ['the same', db(A)],
+  ['another', pets('db', [A], { instance, run: { ImageId: 'ami-0def' } })],
+] as const;
+
+const unwatch = async (world: World): Promise<string> => {
+  await world.api('Group.Unwatch', { ID: 'db' });
+  await world.until('it is free', async () => (await world.record('db')).watch === 'free', 120);
+  return world.members('db')[0]?.id ?? '';
+};
 
 const all = (world: World) => world.cloud.ec2.volumes().filter(({ state }) => state !== 'deleted');
 
@@ -34,6 +44,60 @@ export const volumeTrouble = () =>
         },
         { alone: true },
       );
+
+    for (const [which, again] of CONFIGS) {
+      scenario(
+        `a pet that was unwatched too early gets it, under ${which} config`,
+        async (world) => {
+          world.faults.add({ kind: 'slow-boot', ms: 90_000, times: 1 });
+          await world.commit(db(A));
+          await world.advance(20);
+          const pet = await unwatch(world);
+          expect(all(world)).toMatchObject([{ state: 'available' }]);
+          await world.commit(again);
+          await world.settle('db');
+          expect(all(world)).toMatchObject([{ attachment: { instance: pet } }]);
+        },
+        { alone: true },
+      );
+
+      scenario(
+        `a pet that lost it while unwatched is replaced, under ${which} config`,
+        async (world) => {
+          await world.commit(db(A));
+          await world.settle('db');
+          const pet = await unwatch(world);
+          world.others.detachVolume(all(world)[0]?.id ?? '');
+          await world.advance(600);
+          await world.commit(again);
+          await world.advance(60);
+          expect((await world.view('db')).Reasons.join('\n')).toContain('was taken from it');
+          await world.settle('db', 1800);
+          const [successor] = world.members('db');
+          expect(successor?.id).not.toBe(pet);
+          expect(all(world)).toMatchObject([{ attachment: { instance: successor?.id }, formats: 1 }]);
+        },
+        { alone: true },
+      );
+    }
+
+    scenario(
+      'a pet that lost it and was started again while unwatched gets it back',
+      async (world) => {
+        await world.commit(db(A));
+        await world.settle('db');
+        const pet = await unwatch(world);
+        world.others.stop(pet);
+        await world.advance(600);
+        world.others.detachVolume(all(world)[0]?.id ?? '');
+        world.others.start(pet);
+        await world.advance(30);
+        await world.commit(db(A));
+        await world.settle('db');
+        expect(all(world)).toMatchObject([{ attachment: { instance: pet }, formats: 1 }]);
+      },
+      { alone: true },
+    );
 
     scenario(
       'a successor waits for it as long as EC2 takes to release it',
