@@ -10,6 +10,7 @@ interface Parts {
   readonly cloud: LocalCloud;
   readonly models: Models | undefined;
   readonly planes: Readonly<Record<PlaneName, Plane>>;
+  readonly truth: SimulatedWorld['truth'];
   readonly blame: SimulatedWorld['blame'];
 }
 
@@ -20,7 +21,7 @@ const KNOWN_MS = 400_000;
  * Commands that take members out of a cluster's list: none may name one that comes back with its data, as its group is declared and its
  * volume is there. The members by the cluster's own books, the volumes by EC2's.
  */
-export const witnessKept = ({ cloud, models, planes, blame }: Parts) => {
+export const witnessKept = ({ cloud, models, planes, truth, blame }: Parts) => {
   const { clock, ec2 } = cloud;
   /** The member that served with each volume last, for long enough. */
   const served = new Map<string, string>();
@@ -42,6 +43,8 @@ export const witnessKept = ({ cloud, models, planes, blame }: Parts) => {
     const plane = Object.values(planes).find(({ stack }) => stack === tags['holdfast.stack']);
     const group = plane?.table.groups.get(tags['infrakit.group'] ?? '');
     if (volume === undefined || plane === undefined || group === undefined) return false;
+    // While no answer of the member arrives, nobody can know that its volume has its data.
+    if (!truth.servedWith.has(volume.id)) return false;
     const { Allocation, Instance } = Object(propertiesOf(plane.table, group));
     return (
       group.watch === 'watched' &&

@@ -155,7 +155,7 @@ export const startSimulatedWorld = async (story: Story): Promise<SimulatedWorld>
   const witness = witnessCalls({ cloud, planes, truth, blame });
   witnessLaunches({ cloud, planes, truth, blame, note });
   const disks = witnessVolumes({ cloud, truth, blame });
-  const kept = witnessKept({ cloud, models: machines, planes, blame });
+  const kept = witnessKept({ cloud, models: machines, planes, truth, blame });
   const noteTrouble = witnessReclaims({
     cloud,
     faults: scripted,
