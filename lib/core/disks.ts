@@ -1,6 +1,6 @@
 import type { Revision } from './group-spec.js';
 import type { Instant } from './ids.js';
-import { type Disks, type HealthReport, type InstanceRecord, isPresent } from './instance.js';
+import type { Disks, HealthReport, InstanceRecord } from './instance.js';
 import { OLDEST_READ_MS } from './observation.js';
 import type { VolumeDescription, VolumeRecord } from './volume.js';
 
@@ -26,7 +26,7 @@ export const disksOn = (
   const missing = held.find(({ attachment }) => attachment?.state !== 'attached');
   if (missing === undefined)
     return { since: Math.max(member.launchedAt, ...held.map(({ attachment }) => attachment?.at ?? 0)) };
-  const before = member.disks ?? disksBeforeUnwatch(member, missing.record);
+  const before = member.disks;
   // A read may be so old that it shows what was before.
   if (before?.since !== undefined && now - before.since < OLDEST_READ_MS)
     return { since: before.since, inDoubt: true };
@@ -37,26 +37,6 @@ export const disksOn = (
   if (attachment?.state === 'attaching' && now - attachment.at >= STUCK_MS)
     return { wrong: `${what} has been attaching for too long`, why: 'stuck' };
   return before?.why === 'refused' ? before : { wrong: `waits for ${what}` };
-};
-
-/** An instance that was started again since has nothing mounted, and waits for its volumes anew. */
-const disksBeforeUnwatch = (
-  { id, launchedAt }: InstanceRecord,
-  { leftWith }: VolumeRecord,
-): Disks | undefined =>
-  leftWith?.instance === id && leftWith.since !== undefined && launchedAt <= leftWith.since
-    ? { since: leftWith.since }
-    : undefined;
-
-/** An unwatch drops the records of members. No read of EC2 tells which of them was launched for a volume, or has had it. */
-export const withLeftWith = (volume: VolumeRecord, records: readonly InstanceRecord[]): VolumeRecord => {
-  const member = records.find((record) => record.logicalId === volume.slot && isPresent(record));
-  if (member === undefined) return volume;
-  const { id: instance, disks, launchedAt, everHealthy } = member;
-  const since = disks?.since ?? (disks?.why === 'lost' ? launchedAt : undefined);
-  if (since !== undefined && (disks?.volumes?.includes(volume.id) ?? true))
-    return { ...volume, leftWith: { instance, since } };
-  return everHealthy ? volume : { ...volume, leftWith: { instance } };
 };
 
 /**

@@ -2,6 +2,7 @@ import type { Actor } from './actor.js';
 import type { BackupRecord } from './backup.js';
 import type { EndingCertificate } from './certificate.js';
 import type { Evacuation } from './evacuation.js';
+import type { FreedDisks } from './freed-disks.js';
 import type { Allocation, Market } from './group-spec.js';
 import type { ConfigHash, GroupId, InstanceId, Instant, SpecHash, VolumeId } from './ids.js';
 import type { Json } from './json.js';
@@ -262,6 +263,8 @@ export interface GroupRecord {
   readonly young?: { readonly instances: readonly InstanceId[]; readonly until: Instant };
   /** Pets that it had when it was unwatched. */
   readonly freedPets?: readonly InstanceId[];
+  /** What was known of their volumes then. It is kept until the next unwatch: a later commit may still find a missing pet. */
+  readonly freedDisks?: readonly FreedDisks[];
 
   // Anybody's, by counting up.
   readonly wake: number;

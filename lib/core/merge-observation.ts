@@ -208,8 +208,8 @@ const isTagged = (description: InstanceDescription, owner: Claims['owner']): boo
   description.tags[STACK_TAG] === owner.stack && description.tags[GROUP_TAG] === owner.group;
 
 /** It was stopped and started between two looks: LaunchTime is that of the last start (EC2 API Reference, Instance). */
-const wasStartedUnseen = (
-  { launchedAt, startedAgainAt = launchedAt }: InstanceRecord,
+export const wasStartedUnseen = (
+  { launchedAt, startedAgainAt = launchedAt }: Pick<InstanceRecord, 'launchedAt' | 'startedAgainAt'>,
   lastStart: Instant,
 ): boolean => lastStart > Math.max(launchedAt, startedAgainAt) + SKEW_MS;
 

@@ -35,8 +35,6 @@ export interface VolumeRecord {
   readonly blank?: true;
   /** Of a cluster: the member that served last in its place had it, so that it has what that member knew. */
   readonly current?: true;
-  /** The member of its place when the group was last unwatched, and since when that had it. Without a time, it still waited for it. */
-  readonly leftWith?: { readonly instance: InstanceId; readonly since?: Instant };
   /** EC2 takes no other change before then, and why. */
   readonly unchangedUntil?: { readonly at: Instant; readonly reason: string };
 }

@@ -1,4 +1,5 @@
 import { RefusedError } from '../../core/errors.js';
+import { withFreedDisks } from '../../core/freed-disks.js';
 import { type GroupEvent, groupEvent } from '../../core/group-event.js';
 import type { Instant } from '../../core/ids.js';
 import { type InstanceDescription, type InstanceRecord, isLive } from '../../core/instance.js';
@@ -95,7 +96,7 @@ const adoptedEvent = ({ group, runtime }: PassState, { id }: InstanceRecord, now
 
 /** InfraKit's hash `bootstrap` says: take this one as up to date. */
 const adoptedRecord = (state: PassState, instance: InstanceDescription, now: number): InstanceRecord => {
-  const tagged = recordOf(instance, true, now);
+  const tagged = withFreedDisks(recordOf(instance, true, now), state.group.freedDisks);
   const { allocation, configHash } = state.revision.spec;
   const record = {
     ...tagged,

@@ -1,5 +1,5 @@
-import { withLeftWith } from '../../core/disks.js';
 import { fleetDigest } from '../../core/fleet-digest.js';
+import { freedDisksOf } from '../../core/freed-disks.js';
 import { groupEvent } from '../../core/group-event.js';
 import { FAR_AWAY, type GroupStatus, HISTORY_KEPT } from '../../core/group-record.js';
 import type { Instant } from '../../core/ids.js';
@@ -14,6 +14,7 @@ import { backupLookAt } from './back-up.js';
 import { tellCertificates } from './certificate-status.js';
 import { leaveCluster } from './cluster-place.js';
 import { groupStatus } from './group-status.js';
+import { hasVolumes } from './look-at-volumes.js';
 import { type PassState, saveGroup, saveRecords, warmBackoffOf } from './pass-state.js';
 
 /** A record is kept this long after its instance is gone. */
@@ -214,11 +215,10 @@ const noteFreed = async (state: PassState, now: Instant): Promise<void> => {
   );
   if (young.length + pets.length === 0) return;
   const until = Math.max(...young.map(({ launchedAt }) => launchedAt)) + OLDEST_READ_MS;
-  const volumes = (state.group.volumes ?? []).map((volume) => withLeftWith(volume, state.records));
   const noted = {
     ...(young.length === 0 ? {} : { young: { instances: young.map(({ id }) => id), until } }),
     ...(pets.length === 0 ? {} : { freedPets: pets.map(({ id }) => id) }),
-    ...(volumes.length === 0 ? {} : { volumes }),
+    ...(hasVolumes(state) ? { freedDisks: freedDisksOf(pets, state.group.freedDisks) } : {}),
   };
   await saveGroup(state, noted, true);
 };

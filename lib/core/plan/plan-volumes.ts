@@ -1,4 +1,5 @@
 import { isStaying } from '../classify.js';
+import type { LogicalId } from '../ids.js';
 import type { Undone, VolumeAction } from '../plan.js';
 import type { DeclaredVolume, VolumeDescription, VolumeRecord, VolumeShape } from '../volume.js';
 import { deferred, type Situation } from './situation.js';
@@ -40,11 +41,10 @@ const declaredAs = (
 
 const attachmentOf = (
   situation: Situation,
-  record: VolumeRecord,
+  { id, slot, name, letter }: VolumeRecord,
   { state, zone }: VolumeDescription,
 ): VolumeAction | undefined => {
-  const { id, slot, name, letter } = record;
-  const instance = state === 'available' ? waitingFor(situation, record) : undefined;
+  const instance = state === 'available' ? waitingIn(situation, slot) : undefined;
   if (instance === undefined || instance.zone !== zone) return undefined;
   const reason = `${slot} "${name}" for ${instance.id}`;
   return { kind: 'attach', slot, name, volume: id, instance: instance.id, letter, reason };
@@ -54,15 +54,13 @@ const attachmentOf = (
  * The member of a place that boots and waits for its volumes; members come oldest first. One that had them has lost what it had
  * mounted: its successor gets them.
  */
-const waitingFor = ({ members, revision, steady }: Situation, { slot, leftWith }: VolumeRecord) => {
+const waitingIn = ({ group, members, revision, steady }: Situation, slot: LogicalId) => {
   const [entry] = members.filter((it) => it.member.logicalId === slot && isStaying(it));
   if (entry === undefined) return undefined;
   const { member } = entry;
   const launchedFor =
-    leftWith?.instance === member.id ||
-    [revision, ...(steady === undefined ? [] : [steady])].some(
-      ({ spec }) => spec.configHash === member.configHash,
-    );
+    [revision, steady].some((it) => it !== undefined && it.spec.configHash === member.configHash) ||
+    group.freedDisks?.some(({ id }) => id === member.id);
   const waits =
     member.disks?.since === undefined && member.disks?.why !== 'lost' && (launchedFor || !member.everHealthy);
   const isUp = member.state === 'running' && member.absentSince === undefined && !member.untagged;

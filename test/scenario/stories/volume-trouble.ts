@@ -82,6 +82,28 @@ export const volumeTrouble = () =>
     }
 
     scenario(
+      'a pet is replaced when it was deleted and forgotten while unwatched',
+      async (world) => {
+        await world.commit(db(A));
+        await world.settle('db');
+        const pet = await unwatch(world);
+        const Volume = all(world)[0]?.id ?? '';
+        world.others.detachVolume(Volume);
+        await world.advance(600);
+        world.others.deleteVolume(Volume);
+        await world.advance(600);
+        await world.api('Volume.Forget', { ID: 'db', Volume });
+        await world.commit(db(A));
+        await world.advance(900);
+        await world.settle('db');
+        const [successor] = world.members('db');
+        expect(successor?.id).not.toBe(pet);
+        expect(all(world)).toMatchObject([{ attachment: { instance: successor?.id }, formats: 1 }]);
+      },
+      { alone: true },
+    );
+
+    scenario(
       'a pet that lost it and was started again while unwatched gets it back',
       async (world) => {
         await world.commit(db(A));

@@ -1,0 +1,36 @@
+import { type InstanceRecord, isPresent } from './instance.js';
+import { wasStartedUnseen } from './merge-observation.js';
+
+/**
+ * A pet that was launched for volumes, as it was when its group was unwatched. An unwatch drops the records of members, and no read of EC2
+ * tells whether an instance waits for a volume, has lost it, or never needed one.
+ */
+export type FreedDisks = Pick<InstanceRecord, 'id' | 'launchedAt' | 'disks'>;
+
+export const freedDisksOf = (
+  records: readonly InstanceRecord[],
+  before: readonly FreedDisks[] = [],
+): readonly FreedDisks[] => {
+  const known = new Set(before.map(({ id }) => id));
+  return records
+    .filter((record) => isPresent(record) && (known.has(record.id) || usesVolumes(record)))
+    .map(({ id, launchedAt, startedAgainAt = launchedAt, disks }) => ({
+      id,
+      launchedAt: Math.max(launchedAt, startedAgainAt),
+      ...(disks && { disks }),
+    }));
+};
+
+/** A member that has been healthy without the volumes of its place was launched by a config without them. */
+const usesVolumes = ({ disks, everHealthy }: InstanceRecord): boolean =>
+  disks?.volumes?.length !== 0 && (!everHealthy || disks?.since !== undefined || disks?.why === 'lost');
+
+/** A pet that is adopted again. One that was started meanwhile has nothing mounted, and waits for the same volumes anew. */
+export const withFreedDisks = (record: InstanceRecord, freed: readonly FreedDisks[] = []): InstanceRecord => {
+  const before = freed.find(({ id }) => id === record.id);
+  if (before?.disks === undefined) return record;
+  const { volumes } = before.disks;
+  return volumes !== undefined && wasStartedUnseen(before, record.launchedAt)
+    ? { ...record, disks: { wrong: 'waits for its volumes', volumes } }
+    : { ...record, disks: before.disks };
+};
