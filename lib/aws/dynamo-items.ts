@@ -88,6 +88,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   networkInterface: undefined,
   spot: undefined,
   stateReason: undefined,
+  stopSeen: undefined,
   startedAgainAt: undefined,
   standby: undefined,
   absentSince: undefined,

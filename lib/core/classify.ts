@@ -165,13 +165,16 @@ export const classify = (observed: Observation, options: ClassifyOptions): reado
 
 /**
  * What an event says of a member that reads still show as running: they may be older than it. One that was started again since
- * runs.
+ * its stop runs; an end is for good.
  */
 const toldOtherwise = (
   { told, launchedAt, startedAgainAt = launchedAt }: InstanceRecord,
   now: Instant,
 ): Told | undefined =>
-  told !== undefined && !isUp(told.state) && startedAgainAt < told.at && now < told.at + OLDEST_READ_MS
+  told !== undefined &&
+  !isUp(told.state) &&
+  (!isLive(told.state) || startedAgainAt < told.at) &&
+  now < told.at + OLDEST_READ_MS
     ? told
     : undefined;
 

@@ -140,7 +140,9 @@ export interface InstanceRecord {
   /** Nobody has asked about its health yet, or the last question failed. */
   readonly unanswered?: true;
   readonly stateReason?: { readonly code: string; readonly message: string };
-  /** When it was seen to run again after it had been stopped, or was back from standby. */
+  /** When a read first showed its last stop, and the launch time that it showed. */
+  readonly stopSeen?: { readonly at: Instant; readonly launchedAt: Instant };
+  /** When it was started after it had been stopped, or was back from standby. */
   readonly startedAgainAt?: Instant;
   /** A user has it stand by: it is out of service. */
   readonly standby?: true;

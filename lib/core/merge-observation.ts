@@ -7,6 +7,7 @@ import {
   isLive,
   isUp,
 } from './instance.js';
+import { OLDEST_READ_MS } from './observation.js';
 import { type ClosedToken, endingInstances, type LaunchOrder, marksOf, type Order } from './order.js';
 import { goneFrom } from './plan/timers.js';
 import { CONFIG_HASH_TAG, GROUP_TAG, LOGICAL_ID_TAG, STACK_TAG } from './tags.js';
@@ -170,18 +171,48 @@ const isBeforeStart = (record: InstanceRecord, { state, launchedAt }: InstanceDe
   isLive(state) &&
   launchedAt < (record.drawnAt ?? record.launchedAt) - SKEW_MS;
 
+/**
+ * It shows a member as it was before its stop: a start would have moved LaunchTime (EC2 API Reference, Instance). Once no read can be
+ * that old, the state is believed.
+ */
+const isBeforeStop = (
+  { stopSeen, state: known }: InstanceRecord,
+  { state, launchedAt }: InstanceDescription,
+  now: Instant,
+): boolean =>
+  stopSeen !== undefined &&
+  isOff(known) &&
+  isUp(state) &&
+  launchedAt <= stopSeen.launchedAt &&
+  now < stopSeen.at + OLDEST_READ_MS;
+
+const isOff = (state: InstanceState): boolean => state === 'stopping' || state === 'stopped';
+
+const stopOf = (
+  { stopSeen, warm }: InstanceRecord,
+  { state, launchedAt }: InstanceDescription,
+  at: Instant,
+) =>
+  isOff(state) && warm === undefined && (stopSeen === undefined || launchedAt > stopSeen.launchedAt)
+    ? { stopSeen: { at, launchedAt } }
+    : {};
+
 const shown = (
   record: InstanceRecord,
   description: InstanceDescription,
   lostTags: boolean,
   now: Instant,
 ): InstanceRecord => {
-  const older = isOlder(description.state, record.state) || isBeforeStart(record, description);
+  const older =
+    isOlder(description.state, record.state) ||
+    isBeforeStart(record, description) ||
+    isBeforeStop(record, description, now);
   const state = older ? record.state : description.state;
   const next: InstanceRecord = {
     ...record,
     ...placeOf(description),
     ...reasonOf(record, description, state),
+    ...(older ? {} : stopOf(record, description, now)),
     state,
     untagged: lostTags && isLive(state),
     ...(state === 'terminated' ? { goneAt: now } : {}),
@@ -214,20 +245,21 @@ export const wasStartedUnseen = (
 ): boolean => lastStart > Math.max(launchedAt, startedAgainAt) + SKEW_MS;
 
 const healthOfState = (record: InstanceRecord, { state, launchedAt }: InstanceDescription, now: Instant) => {
-  const off = state === 'stopping' || state === 'stopped';
-  if (off && !(record.health === 'unhealthy' && record.healthReason === 'stopped')) {
+  if (isOff(state) && !(record.health === 'unhealthy' && record.healthReason === 'stopped')) {
     return {
       health: 'unhealthy' as const,
       healthReason: 'stopped',
       healthSince: record.health === 'unhealthy' ? record.healthSince : now,
     };
   }
-  if (isUp(state) && (record.healthReason === 'stopped' || wasStartedUnseen(record, launchedAt))) {
+  const isNewStart = wasStartedUnseen(record, launchedAt);
+  if (isUp(state) && (record.healthReason === 'stopped' || isNewStart)) {
     return {
       health: 'unknown' as const,
       healthReason: 'started again, not asked yet',
       healthSince: now,
-      startedAgainAt: now,
+      // A read may show the start later than an event tells of the next stop.
+      startedAgainAt: isNewStart ? Math.min(now, launchedAt) : now,
     };
   }
   return {};

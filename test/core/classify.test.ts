@@ -59,6 +59,10 @@ describe('classify', () => {
       pastGrace: false,
     });
     expect(one(member('i-1', told('stopped', 5 * MINUTE))).bucket).toBe('healthy');
+    expect(one(member('i-1', { ...told('stopped', MINUTE), startedAgainAt: NOON })).bucket).toBe('healthy');
+    expect(one(member('i-1', { ...told('terminated', MINUTE), startedAgainAt: NOON })).bucket).toBe(
+      'unknown',
+    );
     expect(one({ ...shuttingDown('i-1'), ...told('terminated', MINUTE) }).bucket).toBe('ending');
   });
 

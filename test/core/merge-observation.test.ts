@@ -45,10 +45,7 @@ const only = (records: readonly InstanceRecord[]): InstanceRecord => {
 
 describe('what EC2 shows of members', () => {
   it('changes nothing, and writes nothing, when it is as on record', () => {
-    const records = [
-      healthy('i-1'),
-      healthy('i-2', { state: 'stopped', health: 'unhealthy', healthReason: 'stopped' }),
-    ];
+    const records = [healthy('i-1'), only(merge([healthy('i-2')], [seen('i-2', 'stopped')]).records)];
     const result = merge(records, [seen('i-1'), seen('i-2', 'stopped')]);
     expect(result).toEqual({ records, changed: [], foreign: [] });
   });
@@ -56,8 +53,17 @@ describe('what EC2 shows of members', () => {
   it('makes a member unknown, once, that was stopped and started between two looks', () => {
     const started = [seen('i-1', 'running', { launchedAt: NOON - MINUTE })];
     const member = only(merge([healthy('i-1')], started).records);
-    expect(member).toMatchObject({ health: 'unknown', startedAgainAt: NOON });
+    expect(member).toMatchObject({ health: 'unknown', startedAgainAt: NOON - MINUTE });
     expect(merge([{ ...member, health: 'healthy' }], started, [], {}, NOON + MINUTE).changed).toEqual([]);
+  });
+
+  it('takes no read from before a stop for a start, for as long as reads can be so old', () => {
+    const stopped = merge([healthy('i-1')], [seen('i-1', 'stopped')]).records;
+    const stateAfter = (minutes: number, change = {}) =>
+      only(merge(stopped, [seen('i-1', 'running', change)], [], {}, NOON + minutes * MINUTE).records).state;
+    expect(stateAfter(4)).toBe('stopped');
+    expect(stateAfter(1, { launchedAt: NOON + SECOND })).toBe('running');
+    expect(stateAfter(5)).toBe('running');
   });
 
   it('is put on record with its place', () => {
@@ -220,7 +226,8 @@ describe('an instance that somebody stops', () => {
     expect(off).toMatchObject({ health: 'unhealthy', healthReason: 'stopped', healthSince: NOON });
     const still = merge([{ ...off, state: 'stopped' }], [seen('i-1', 'stopped')], [], {}, NOON + MINUTE);
     expect(still.changed).toEqual([]);
-    const on = only(merge(still.records, [seen('i-1', 'pending')], [], {}, NOON + 2 * MINUTE).records);
+    const started = seen('i-1', 'pending', { launchedAt: NOON + 2 * MINUTE });
+    const on = only(merge(still.records, [started], [], {}, NOON + 2 * MINUTE).records);
     expect(on).toMatchObject({ health: 'unknown', healthSince: NOON + 2 * MINUTE, everHealthy: true });
   });
 
