@@ -1,7 +1,7 @@
 import type { Revision } from './group-spec.js';
 import type { ServiceHook } from './hooks.js';
 import type { ConfigHash, Instant, RolloutId } from './ids.js';
-import { hasFinished, type InstanceRecord, isLive, isUp, type Told } from './instance.js';
+import { hasFinished, type InstanceRecord, isLive, isOff, isUp, type Told } from './instance.js';
 import { type Observation, OLDEST_READ_MS } from './observation.js';
 import { endingInstances, type Order } from './order.js';
 import { LONGEST_GAP_MS } from './rollout/prove.js';
@@ -264,7 +264,7 @@ const bucketOf = (
   if (member.warm !== undefined) return 'warm';
   if (standsBy) return 'standby';
   if (isSetAside) return 'stopped';
-  if (member.state === 'stopping' || member.state === 'stopped') return 'unhealthy';
+  if (isOff(member.state)) return 'unhealthy';
   if (told) return 'unknown';
   if (!served && !isOver) return 'booting';
   // Never healthy for too long is a failed launch, but not while nobody has been asked, or can be.

@@ -11,6 +11,8 @@ export const isLive = (state: InstanceState): boolean => LIVE_STATES.includes(st
 
 export const isUp = (state: InstanceState): boolean => state === 'pending' || state === 'running';
 
+export const isOff = (state: InstanceState): boolean => state === 'stopping' || state === 'stopped';
+
 /** What EC2 says of one instance, in our words. */
 export interface InstanceDescription {
   readonly id: InstanceId;

@@ -5,6 +5,7 @@ import {
   type InstanceRecord,
   type InstanceState,
   isLive,
+  isOff,
   isUp,
 } from './instance.js';
 import { OLDEST_READ_MS } from './observation.js';
@@ -185,8 +186,6 @@ const isBeforeStop = (
   isUp(state) &&
   launchedAt <= stopSeen.launchedAt &&
   now < stopSeen.at + OLDEST_READ_MS;
-
-const isOff = (state: InstanceState): boolean => state === 'stopping' || state === 'stopped';
 
 const stopOf = (
   { stopSeen, warm }: InstanceRecord,

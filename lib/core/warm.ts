@@ -1,5 +1,5 @@
 import type { Instant } from './ids.js';
-import type { InstanceDescription, InstanceRecord } from './instance.js';
+import { type InstanceDescription, type InstanceRecord, isOff } from './instance.js';
 import type { StartOrder } from './order.js';
 import { WARM_TAG } from './tags.js';
 
@@ -27,7 +27,7 @@ export const preparedBy = (
   { state, stateReason }: Pick<InstanceDescription, 'state' | 'stateReason'>,
   now: Instant,
 ): Partial<InstanceRecord> =>
-  warm === 'preparing' && (state === 'stopping' || state === 'stopped') && stateReason?.code === BY_ITSELF
+  warm === 'preparing' && isOff(state) && stateReason?.code === BY_ITSELF
     ? { warm: 'ready', healthReason: 'ready: it has stopped itself', healthSince: now }
     : {};
 

@@ -21,6 +21,12 @@ const unwatch = async (world: World): Promise<string> => {
 
 const all = (world: World) => world.cloud.ec2.volumes().filter(({ state }) => state !== 'deleted');
 
+const expectReplaced = (world: World, pet: string): void => {
+  const [successor] = world.members('db');
+  expect(successor?.id).not.toBe(pet);
+  expect(all(world)).toMatchObject([{ attachment: { instance: successor?.id }, formats: 1 }]);
+};
+
 const EC2 = { service: 'EC2' } as const;
 const TROUBLE: readonly (readonly [string, FaultRule])[] = [
   ['a pass dies before it asks for it', { kind: 'crash', when: 'before', ...EC2, operation: 'CreateVolume' }],
@@ -73,16 +79,14 @@ export const volumeTrouble = () =>
           await world.advance(60);
           expect((await world.view('db')).Reasons.join('\n')).toContain('was taken from it');
           await world.settle('db', 1800);
-          const [successor] = world.members('db');
-          expect(successor?.id).not.toBe(pet);
-          expect(all(world)).toMatchObject([{ attachment: { instance: successor?.id }, formats: 1 }]);
+          expectReplaced(world, pet);
         },
         { alone: true },
       );
     }
 
     scenario(
-      'a pet is replaced when it was deleted and forgotten while unwatched',
+      'a pet whose volume was deleted and forgotten while unwatched is replaced',
       async (world) => {
         await world.commit(db(A));
         await world.settle('db');
@@ -96,9 +100,7 @@ export const volumeTrouble = () =>
         await world.commit(db(A));
         await world.advance(900);
         await world.settle('db');
-        const [successor] = world.members('db');
-        expect(successor?.id).not.toBe(pet);
-        expect(all(world)).toMatchObject([{ attachment: { instance: successor?.id }, formats: 1 }]);
+        expectReplaced(world, pet);
       },
       { alone: true },
     );

@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import { freedDisksOf } from '../../lib/core/freed-disks.js';
+import { volumeId } from '../../lib/core/ids.js';
+import { booting, healthy, MINUTE, NOON } from '../support/planner-samples.js';
+
+const volumes = [volumeId('vol-1')];
+const waits = { disks: { wrong: 'waits for its volume', volumes } };
+
+describe('what an unwatch keeps of volumes', () => {
+  it('names pets that have, wait for or have lost a volume, and none that was launched without', () => {
+    const kept = freedDisksOf([
+      healthy('i-has', { disks: { since: NOON, volumes } }),
+      booting('i-waits', MINUTE, waits),
+      healthy('i-lost', { disks: { wrong: 'taken', why: 'lost', volumes } }),
+      healthy('i-older-config', waits),
+      booting('i-needs-none', MINUTE, { disks: { since: NOON, volumes: [] } }),
+    ]);
+    expect(kept.map(({ id }) => id)).toEqual(['i-has', 'i-waits', 'i-lost']);
+  });
+
+  it('still names one that was adopted while it waited', () => {
+    const before = freedDisksOf([booting('i-1', MINUTE, waits)]);
+    expect(freedDisksOf([healthy('i-1', waits)], before)).toMatchObject([{ id: 'i-1' }]);
+  });
+});
