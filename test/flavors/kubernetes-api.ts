@@ -75,6 +75,8 @@ export class KubernetesApi {
   readonly changes: string[] = [];
   /** No request gets an answer but an error, as without a quorum of etcd. */
   broken = false;
+  /** So many deletions of a node fail, as while etcd elects a leader. */
+  failingDeletions = 0;
   readonly #nodes: Map<string, JsonObject>;
   readonly #server: Server;
 
@@ -84,6 +86,10 @@ export class KubernetesApi {
       const chunks: Buffer[] = [];
       request.on('data', (chunk: Buffer) => chunks.push(chunk));
       request.on('end', () => {
+        if (request.method === 'DELETE' && this.failingDeletions > 0) {
+          this.failingDeletions -= 1;
+          return void response.writeHead(500).end('etcdserver: request timed out');
+        }
         const answer = this.#answer(request, Buffer.concat(chunks).toString());
         response.writeHead(answer === undefined ? 404 : 200, { 'content-type': 'application/json' });
         response.end(

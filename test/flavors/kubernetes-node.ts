@@ -18,7 +18,10 @@ const Path = '/holdfast/us/shop';
 const ETCDCTL = `
 case " $* " in
   *' member list '*) cat "$Etcd/members" ;;
-  *' member remove '*) sed -i "/^\${!#}, /d" "$Etcd/members" "$Etcd/status"; echo "remove \${!#}" >>"$Etcd/calls" ;;
+  *' member remove '*)
+    echo "remove \${!#}" >>"$Etcd/calls"
+    if [ -e "$Etcd/timeout" ]; then sed -i -f "$Etcd/timeout" "$Etcd/status"; rm "$Etcd/timeout"; exit 1; fi
+    sed -i "/^\${!#}, /d" "$Etcd/members" "$Etcd/status" ;;
   *' move-leader '*) echo "move-leader \${!#}" >>"$Etcd/calls" ;;
   *' endpoint status '*) cut -d '|' -f 2 "$Etcd/status" | while read -r line; do case "$*" in *"\${line%%, *}"* | *127.0.0.1*) echo "$line" ;; esac; done ;;
 esac`;
@@ -69,6 +72,11 @@ export class KubernetesNode {
     writeFileSync(join(this.#etcd, 'status'), byId.join(''));
   }
 
+  /** The next `member remove` times out and removes nothing. `silent`: the ID of a member that stops answering then. */
+  failRemoval(silent?: string): void {
+    writeFileSync(join(this.#etcd, 'timeout'), silent === undefined ? '' : `/^${silent}, /d\n`);
+  }
+
   /** Its `kubeadm join` has failed after its etcd had got the cluster's data. */
   failJoin(): void {
     writeFileSync(join(this.#home, 'lib', 'kubernetes-failed'), '');
@@ -92,7 +100,8 @@ export class KubernetesNode {
       .replaceAll('/var/lib/holdfast', join(this.#home, 'lib'))
       .replaceAll('/var/lib/etcd', this.#etcd)
       .replaceAll('/etc/kubernetes', join(this.#home, 'etc'));
-    return this.#bash(script);
+    // A pause takes no time here, and counts as 15 s towards the script's deadlines.
+    return this.#bash(`sleep() { SECONDS=$((SECONDS + 15)); }\n${script}`);
   }
 
   remove(): void {

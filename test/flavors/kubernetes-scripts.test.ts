@@ -136,6 +136,34 @@ describe.skipIf(!hasKubectl)('on a node of the control plane, with the real kube
     expect([...api.changes, ...node.etcdCalls()]).toEqual([]);
   });
 
+  it('kubernetes-drain repeats a removal and a deletion that time out', async () => {
+    const { api, node } = await world();
+    node.failRemoval();
+    api.failingDeletions = 1;
+    expect(await node.run('kubernetes-drain', { Instance: 'i-0c' })).toMatchObject({ exitCode: 0 });
+    expect(node.etcdCalls()).toEqual(['remove fd422379fda50e48', 'remove fd422379fda50e48']);
+    expect(api.changes.at(-1)).toBe('DELETE /api/v1/nodes/i-0c');
+  });
+
+  it('kubernetes-drain checks the quorum again before it repeats a removal', async () => {
+    const { api, node } = await world();
+    node.failRemoval('91bc3c398fb3c146');
+    expect(await node.run('kubernetes-drain', { Instance: 'i-0c' })).toMatchObject({ exitCode: 65 });
+    expect(node.etcdCalls()).toEqual(['remove fd422379fda50e48']);
+    expect(api.changes).toHaveLength(2);
+    expect(api.changes[1]).toContain('{"spec":{"unschedulable":null}}');
+  });
+
+  it('kubernetes-drain succeeds once the etcd member is removed, and leaves the node to kubernetes-tidy', async () => {
+    const { api, node } = await world();
+    api.failingDeletions = Number.POSITIVE_INFINITY;
+    expect(await node.run('kubernetes-drain', { Instance: 'i-0c' })).toMatchObject({ exitCode: 0 });
+    api.failingDeletions = 0;
+    expect(await node.run('kubernetes-tidy', { Nodes: 'i-0c' })).toMatchObject({ exitCode: 0 });
+    expect(node.etcdCalls()).toEqual(['remove fd422379fda50e48']);
+    expect(api.changes.at(-1)).toBe('DELETE /api/v1/nodes/i-0c');
+  });
+
   it('kubernetes-tidy takes out a dead node and its member, and keeps one that is there', async () => {
     const { api, node } = await world(NODES, { status: STATUS.slice(0, 2) });
     const tidied = await node.run('kubernetes-tidy', { Nodes: 'i-0b i-0c' });

@@ -18,6 +18,12 @@ keeps_quorum() {
 # stay NODE: as if nothing had happened.
 stay() { [ "$Was" = cordoned ] || kube uncordon "$1" >&2; }
 
+# leave_etcd NODE: one attempt, which checks the quorum first.
+leave_etcd() {
+  keeps_quorum "$1" || { stay "$1"; refuse "$Left of the $Rest other members of etcd answer, not a majority"; }
+  take_out "$1"
+}
+
 # retire NODE ROLE STATE
 retire() {
   [ "$2" = worker ] || keeps_quorum "$1" || refuse "$Left of the $Rest other members of etcd answer, not a majority"
@@ -26,11 +32,9 @@ retire() {
     [ "$2" = control-plane ] || { stay "$1"; say "pods could not be moved off $1 in time"; return 1; }
     say "pods still run on $1"
   fi
-  if [ "$2" = control-plane ]; then
-    keeps_quorum "$1" || { stay "$1"; refuse "$Left of the $Rest other members of etcd answer, not a majority"; }
-    take_out "$1" || { say "cannot remove the member of etcd"; return 1; }
-  fi
-  kube delete node "$1" --ignore-not-found >&2
+  [ "$2" = worker ] || retry 40 leave_etcd "$1" || { say "cannot remove the etcd member of $1"; return 1; }
+  # The node serves nothing any more, so a failure here must not keep its instance. kubernetes-tidy deletes the node later.
+  retry 30 kube delete node "$1" --ignore-not-found >&2 || say "cannot delete the node $1 yet"
 }
 
 speak

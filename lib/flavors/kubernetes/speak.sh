@@ -45,7 +45,7 @@ is_out() {
   list=$(members) && ! awk -v name="$1" '$5 == name || $2 == name { found = 1 } END { exit !found }' <<<"$list"
 }
 
-# take_out NODE: removes its etcd member, dead or alive; a leader hands over first.
+# take_out NODE: one attempt to remove its etcd member, dead or alive; a leader hands over first.
 take_out() {
   local list member address state
   list=$(members) || return
@@ -55,7 +55,7 @@ take_out() {
     Endpoints=https://$address:2379 etcd move-leader "$(awk -v id="$member" '$2 != id && $4 == "voter" && $6 == "follower" { print $2; exit }' <<<"$list")" >&2
   fi
   etcd member remove "$member" >/dev/null
-  retry 30 is_out "$1"
+  is_out "$1"
 }
 
 # forget INSTANCE: deletes its entry, so that no node contacts it any more.

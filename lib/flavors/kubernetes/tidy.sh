@@ -11,7 +11,7 @@ for node in $Nodes; do
   if [ "$state" = Ready ] || awk -v node="$node" '($5 == node || $2 == node) && $6 != "unreachable" { found = 1 } END { exit !found }' <<<"$voters"; then
     say "$node is still running, so it is not removed"
     failed=1
-  elif take_out "$node" && kube delete node "$node" --ignore-not-found >&2; then
+  elif retry 30 take_out "$node" && kube delete node "$node" --ignore-not-found >&2; then
     case ${instance:--} in -) ;; *) forget "$instance" || failed=1 ;; esac
   else
     say "cannot remove $node"
