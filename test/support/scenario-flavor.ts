@@ -52,7 +52,11 @@ export interface Drained {
  */
 export const runTenants = (
   world: World,
-  { seconds = 5, exitCode = () => 0 }: { seconds?: number; exitCode?: (id: string) => number } = {},
+  {
+    seconds = 5,
+    exitCode = () => 0,
+    stderr = '',
+  }: { seconds?: number; exitCode?: (id: string) => number; stderr?: string } = {},
 ): readonly Drained[] => {
   const drained: Drained[] = [];
   world.cloud.ssm.useNodes({
@@ -67,7 +71,7 @@ export const runTenants = (
       if (document.endsWith(LOOK)) return done;
       await world.clock.sleep(seconds * 1000);
       drained.push({ id, at: world.now() });
-      return { ...done, exitCode: exitCode(id) };
+      return { ...done, exitCode: exitCode(id), stderr };
     },
   });
   return drained;

@@ -5,6 +5,7 @@ import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
+import { lastLine } from '../../core/text/last-line.js';
 import type { Flavor, NodeTask } from '../../ports/flavor.js';
 import type { NodeAnswer } from '../../ports/node-shell.js';
 import type { Result } from '../api-types.js';
@@ -187,8 +188,6 @@ export const outcomeOf = (
     return { failure: `it failed on ${node}: exit code ${exitCode}, ${lastLine(stderr)}`, warnings: [] };
   return { warnings: [...stderr.matchAll(/^holdfast: warning: (.{1,500})/gm)].map(([, text = '']) => text) };
 };
-
-const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';
 
 export const publishAndWake = async (
   { runtime, group }: Cluster,

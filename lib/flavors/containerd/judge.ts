@@ -1,4 +1,5 @@
 import type { HealthReport } from '../../core/member/instance.js';
+import { lastLine } from '../../core/text/last-line.js';
 import type { NodeOutput } from '../../ports/flavor.js';
 
 const LOOK = /^task (RUNNING|STOPPED|PAUSED|none)\nprobe (ok|failed|none)(?: ([^\n]*))?\nend 2\n?$/;
@@ -21,5 +22,3 @@ export const judgeLook = (output: NodeOutput | undefined): HealthReport => {
   if (probe === 'failed') return unhealthy(`its task runs, but the probe failed: ${reason}`);
   return { health: 'healthy', reason: probe === 'ok' ? 'its task runs, the probe passes' : 'its task runs' };
 };
-
-const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';

@@ -1,3 +1,4 @@
+import { lastMessage } from '../../core/text/last-line.js';
 import type { NodeOutput } from '../../ports/flavor.js';
 import { CANNOT_SAY, QUORUM_LOST } from '../node/boot-script.js';
 
@@ -43,8 +44,7 @@ export const answerOf = ({ exitCode, stdout, stderr }: NodeOutput): Answer | und
   return exitCode === 0 && look !== undefined ? { kind: 'look', look } : undefined;
 };
 
-const lastWords = (stderr: string): string =>
-  (stderr.trim().split('\n').at(-1) ?? '').replace(/^holdfast: /, '').slice(0, 200) || 'its state is unknown';
+const lastWords = (stderr: string): string => lastMessage(stderr) || 'its state is unknown';
 
 const completeLines = (stdout: string): readonly string[] | undefined => {
   const lines = stdout.trimEnd().split('\n');

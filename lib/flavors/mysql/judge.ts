@@ -1,6 +1,7 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { HealthReport } from '../../core/member/instance.js';
+import { lastMessage } from '../../core/text/last-line.js';
 import { plural } from '../../core/text/plural.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
 import { CANNOT_SAY, QUORUM_LOST } from '../node/boot-script.js';
@@ -57,8 +58,7 @@ const trouble = ({ divided, sights }: Said): string | undefined => {
 const words = (output: NodeOutput | undefined): string => {
   if (output === undefined) return 'did not answer';
   if (output.exitCode === 0) return 'its answer cannot be read';
-  const line = output.stderr.trim().split('\n').at(-1) ?? '';
-  return line.replace(/^holdfast: /, '').slice(0, 200) || `exit code ${output.exitCode}`;
+  return lastMessage(output.stderr) || `exit code ${output.exitCode}`;
 };
 
 /**

@@ -1,3 +1,4 @@
+import { lastMessage } from '../../core/text/last-line.js';
 import type { NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
 import { CANNOT_SAY, QUORUM_LOST } from '../node/boot-script.js';
 
@@ -91,6 +92,5 @@ export const swarmAnswer = (answer: ProbeAnswer): SwarmAnswer => {
 
 const lastWords = ({ exitCode, stderr }: NodeOutput): string => {
   if (exitCode === 0) return 'its list is incomplete';
-  const line = stderr.trim().split('\n').at(-1) ?? '';
-  return line.replace(/^holdfast: /, '').slice(0, 200) || `exit code ${exitCode}`;
+  return lastMessage(stderr) || `exit code ${exitCode}`;
 };

@@ -40,7 +40,10 @@ export const rolloutDrains = () =>
     scenario(
       'it is paused by a drain that fails, and keeps the instance',
       async (world) => {
-        const drained = runTenants(world, { exitCode: () => 3 });
+        const drained = runTenants(world, {
+          exitCode: () => 3,
+          stderr: 'holdfast: cannot remove the node\n',
+        });
         await world.commit(tenants(1));
         await world.settle(ID);
         await world.commit(tenants(2));
@@ -53,7 +56,10 @@ export const rolloutDrains = () =>
         expect((await world.record(ID)).orders).toEqual([]);
         const kept = (await world.events(ID)).filter(({ event }) => event === 'instance.kept');
         expect(kept).toHaveLength(1);
-        expect(kept[0]).toMatchObject({ instance: first, reason: expect.stringContaining('exit code 3') });
+        expect(kept[0]).toMatchObject({
+          instance: first,
+          reason: expect.stringContaining('exit code 3, cannot remove the node;'),
+        });
         // Mended, it goes on with the same instance.
         runTenants(world);
         await world.api('Group.Resume', { ID });
@@ -67,7 +73,7 @@ export const rolloutDrains = () =>
     scenario(
       'TestDestroyTerminateDrainError: a drain that fails when the group shrinks is only noted',
       async (world) => {
-        const drained = runTenants(world, { exitCode: () => 3 });
+        const drained = runTenants(world, { exitCode: () => 3, stderr: 'wrong password "hunter2"\n' });
         await world.commit(tenants(1, 2));
         await world.settle(ID);
         await world.api('Group.SetSize', { ID, Size: 1, Confirm: true });
@@ -75,7 +81,7 @@ export const rolloutDrains = () =>
         await world.settle(ID);
         expect(drained).toHaveLength(1);
         const [ended] = (await world.events(ID)).filter(({ event }) => event === 'instance.destroyed');
-        expect(ended?.reason).toContain('exit code 3');
+        expect(ended?.reason).toMatch(/exit code 3$/);
       },
       WORLD,
     );

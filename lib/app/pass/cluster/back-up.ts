@@ -10,6 +10,7 @@ import {
 import { backupMember } from '../../../core/cluster/backup-member.js';
 import { FAR_AWAY } from '../../../core/group/group-record.js';
 import { isPresent } from '../../../core/member/instance.js';
+import { lastMessage } from '../../../core/text/last-line.js';
 import { CANNOT_SAY, type NodeOutput } from '../../../ports/flavor.js';
 import { flavorContext } from '../../health/ask-flavor.js';
 import { isNoAnswer } from '../../health/start-command.js';
@@ -133,6 +134,4 @@ const failed = async (
   await saveGroup(state, { backup: { ...known, failed: failure } }, false);
 };
 
-const wordsOf = ({ exitCode, stderr }: NodeOutput): string =>
-  (stderr.trim().split('\n').at(-1) ?? '').replace(/^holdfast: /, '').slice(0, 200) ||
-  `exit code ${exitCode}`;
+const wordsOf = ({ exitCode, stderr }: NodeOutput): string => lastMessage(stderr) || `exit code ${exitCode}`;

@@ -1,6 +1,7 @@
 import { type ClusterMember, ghostsOf, withoutMembers } from '../../../core/cluster/cluster.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import type { EventName } from '../../../core/group/group-event.js';
+import { lastMessage } from '../../../core/text/last-line.js';
 import { isReturning, returningPlaces } from '../../../core/volumes/returning.js';
 import type { NodeTask } from '../../../ports/flavor.js';
 import { flavorContext } from '../../health/ask-flavor.js';
@@ -61,15 +62,12 @@ const failureOf = async (state: PassState, task: NodeTask): Promise<string | und
     if (answer.kind === 'failed') return answer.reason;
     if (answer.kind === 'running') return 'it takes too long';
     const { exitCode, stderr } = answer.output;
-    return exitCode === 0 ? undefined : lastWords(stderr) || `exit code ${exitCode}`;
+    return exitCode === 0 ? undefined : lastMessage(stderr) || `exit code ${exitCode}`;
   } catch (error) {
     if (isNoAnswer(error)) return error instanceof Error ? error.message : String(error);
     throw error;
   }
 };
-
-const lastWords = (stderr: string): string =>
-  (stderr.trim().split('\n').at(-1) ?? '').replace(/^holdfast: /, '').slice(0, 200);
 
 /** Drops the members from the pass's view of the cluster, so the next plan does not see them. */
 const dropFromView = (state: PassState, out: readonly ClusterMember[]): void => {

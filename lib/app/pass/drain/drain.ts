@@ -5,6 +5,7 @@ import type { DestroyOrder, DrainOrder, Order } from '../../../core/group/order.
 import { isWaiting } from '../../../core/member/hooks.js';
 import { withFailedDrains } from '../../../core/rollout/rollout-failures.js';
 import type { Rollout } from '../../../core/rollout.js';
+import { lastLine, ownLastMessage } from '../../../core/text/last-line.js';
 import { isReturning, returningPlaces } from '../../../core/volumes/returning.js';
 import { CANNOT_SAY, CUT_OFF, type NodeTask, QUORUM_REFUSED } from '../../../ports/flavor.js';
 import { isNoAnswer } from '../../health/start-command.js';
@@ -180,9 +181,9 @@ const pollCommand = async (
       ...(isLate ? { isOutOfTime: true } : {}),
     };
   }
-  return exitCode === 0
-    ? over(order, 'drained')
-    : over(order, `its drain failed: exit code ${exitCode}`, true);
+  if (exitCode === 0) return over(order, 'drained');
+  const cause = ownLastMessage(stderr);
+  return over(order, `its drain failed: exit code ${exitCode}${cause === '' ? '' : `, ${cause}`}`, true);
 };
 
 const startCommand = async (
@@ -208,8 +209,6 @@ const inDoubt = ({ revision, cluster }: PassState, end: Ended): Ended => {
   const blind = revision.quorum !== undefined && cluster !== undefined && cluster.kind !== 'read';
   return end.failed && blind ? { ...end, refused: true } : end;
 };
-
-const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';
 
 /** InfraKit's `SkipBeforeInstanceDestroy: "drain"`: in a rolling update the flavor's drain is left out. */
 export const isSkipped = ({ revision }: PassState, { context }: Pick<DrainOrder, 'context'>): boolean =>
