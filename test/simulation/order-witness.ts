@@ -53,6 +53,8 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
   const key = (id: string) => `${currentInvocation()?.requestId} ${id}`;
   const note = (record: GroupRecord | undefined, took = false) => {
     if (record === undefined) return;
+    // A commit reads the record before it creates the group again, however soon that is.
+    if (record.watch === 'destroyed') truth.hadGoodRevision.delete(`${stack} ${record.id}`);
     const before = known.get(key(record.id));
     const fence = took ? record.fence : before?.fence;
     known.set(key(record.id), { intent: record.intent, ...(fence === undefined ? {} : { fence }) });

@@ -51,7 +51,6 @@ export const witnessOutcomes = ({ planes, ...parts }: Parts): (() => Promise<voi
     for (const plane of Object.values(planes))
       for (const group of [...plane.table.groups.values()]) {
         if (plane.release < plane.newestRelease) trouble.note();
-        if (group.watch === 'destroyed') truth.hadGoodRevision.delete(`${plane.stack} ${group.id}`);
         if (group.watch !== 'watched') continue;
         const described = await describe(plane, group);
         checkDescription(described);
