@@ -302,8 +302,9 @@ const openIn = (
   return found;
 };
 
-const canFallBack = (truth: SimulatedWorld['truth'], { stack }: Plane, { id }: GroupRecord): boolean =>
-  truth.hadGoodRevision.has(`${stack} ${id}`);
+/** A commit to an unwatched group requests no roll, and has no fallback (docs/internals/protocol.md#what-it-does-not-hold). */
+const canFallBack = (truth: SimulatedWorld['truth'], { stack }: Plane, { id, rolls }: GroupRecord): boolean =>
+  rolls === true && truth.hadGoodRevision.has(`${stack} ${id}`);
 
 /** Counts what `whatIsOpen` has found to be at rest. A group that has lost its cluster is not judged. */
 const countAtRest = ({ planes, story, truth, check, skip }: SimulatedWorld): void => {

@@ -55,6 +55,31 @@ export const untried = () =>
     );
 
     scenario(
+      'it has no fallback when it was committed to an unwatched group, until a user rolls back',
+      async (world) => {
+        await world.commit(group(1, 2, 'ami-0abc'));
+        await world.settle(ID);
+        await world.api('Group.Unwatch', { ID });
+        await world.advance(60);
+        await world.commit(group(2, 2, 'ami-0bad', { OnFailure: 'rollback' }));
+        await world.advance(60);
+        const [lost, kept] = world.members(ID);
+        world.cloud.ec2.others.terminate(lost?.id ?? '');
+        await world.advance(600);
+        expect((await world.record(ID)).status.problems?.map(({ name }) => name)).toEqual([
+          'launches failing',
+        ]);
+        expect(launchesOf(world, 1)).toBe(2);
+        await world.api('Group.Rollback', { ID });
+        await serves(world, 2);
+        await world.settle(ID);
+        expect(versions(world)).toBe('1 1');
+        expect(world.members(ID).map(({ id }) => id)).toContain(kept?.id);
+      },
+      QUICK,
+    );
+
+    scenario(
       'it stays untried when the group scales to zero during its canary',
       async (world) => {
         await world.commit(group(1, 2, 'ami-0abc'));
