@@ -34,7 +34,9 @@ export const disksOn = (
   const what = `volume "${record.name}" (${record.id})`;
   if (before !== undefined && (before.since !== undefined || before.why === 'lost'))
     return { wrong: `${what} was taken from it`, why: 'lost' };
-  if (attachment?.state === 'attaching' && now - attachment.at >= STUCK_MS)
+  // An adopted member may be serving, so a stale read must not make it unhealthy.
+  const stuckMs = STUCK_MS + (member.everHealthy ? OLDEST_READ_MS : 0);
+  if (attachment?.state === 'attaching' && now - attachment.at >= stuckMs)
     return { wrong: `${what} has been attaching for too long`, why: 'stuck' };
   return before?.why === 'refused' ? before : { wrong: `waits for ${what}` };
 };
@@ -45,7 +47,7 @@ export const disksOn = (
  */
 export const diskReport = (
   { volumes, spec }: Pick<Revision, 'volumes' | 'spec'>,
-  { disks, configHash }: InstanceRecord,
+  { disks, configHash, everHealthy }: InstanceRecord,
   now: Instant,
 ): HealthReport | undefined => {
   if (volumes === undefined) return undefined;
@@ -54,7 +56,9 @@ export const diskReport = (
       ? { health: 'unknown', reason: 'its volumes have not been observed yet', unanswered: true }
       : undefined;
   if (disks.since === undefined) {
-    if (disks.why === 'lost') return { health: 'unhealthy', reason: disks.wrong };
+    // An adopted member has no boot deadline that would end the wait for a stuck attachment.
+    if (disks.why === 'lost' || (disks.why === 'stuck' && everHealthy))
+      return { health: 'unhealthy', reason: disks.wrong };
     const fault = disks.why === 'stuck' ? {} : { unanswered: true as const };
     return { health: 'unknown', reason: disks.wrong, ...fault };
   }

@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import { diskReport, disksOn } from '../../../lib/core/volumes/disks.js';
+
+const REVISION = { volumes: [{ name: 'data' }], spec: { configHash: 'a' } };
+
+/** The health of a member whose attachment began at time 0. */
+const healthAt = (seconds: number, everHealthy: boolean, state = 'attaching') => {
+  const member = { id: 'i-1', configHash: 'a', launchedAt: 0, everHealthy };
+  const seen = [{ id: 'vol-1', attachments: [{ instance: 'i-1', state, at: 0 }] }];
+  const disks = disksOn(member, [{ id: 'vol-1', name: 'data' }], seen, seconds * 1000);
+  return diskReport(REVISION, { ...member, disks }, seconds * 1000);
+};
+
+describe('an attachment that does not end', () => {
+  it('counts as an answered check of a new member after 90 seconds, so its boot deadline applies', () => {
+    expect(healthAt(89, false)).toMatchObject({ health: 'unknown', unanswered: true });
+    expect(healthAt(90, false)).toEqual({ health: 'unknown', reason: expect.stringContaining('too long') });
+  });
+
+  it('makes an adopted member unhealthy, but not while a stale read could still hide its end', () => {
+    expect(healthAt(389, true)).toMatchObject({ health: 'unknown' });
+    expect(healthAt(390, true)).toMatchObject({ health: 'unhealthy' });
+    expect(healthAt(390, true, 'attached')).toBeUndefined();
+  });
+});
