@@ -142,6 +142,10 @@ const unconfirmedStop = (member: InstanceRecord, now: Instant): StateEvent | und
   return !isLive(told.state) || runningSince(member) < told.at ? told : undefined;
 };
 
+/** A recent EC2 event reported the member's termination, although reads may still show it running. */
+export const isReportedEnding = (member: InstanceRecord, now: Instant): boolean =>
+  !isLive(unconfirmedStop(member, now)?.state ?? 'running');
+
 /** A member of the warm pool is on record as pending after its start, though an earlier call may have started it long before. */
 const mayRun = (member: InstanceRecord): boolean =>
   member.state === 'running' || (isFromWarmPool(member) && member.state === 'pending');

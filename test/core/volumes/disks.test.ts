@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { diskReport, disksOn } from '../../../lib/core/volumes/disks.js';
 
-const REVISION = { volumes: [{ name: 'data' }], spec: { configHash: 'a' } };
+const REVISION = { volumes: [{ name: 'data' }], spec: { configHash: 'a' } } as never;
 
 /** The health of a member whose attachment began at time 0. */
 const healthAt = (seconds: number, everHealthy: boolean, state = 'attaching') => {
-  const member = { id: 'i-1', configHash: 'a', launchedAt: 0, everHealthy };
+  const member = { id: 'i-1', configHash: 'a', launchedAt: 0, everHealthy } as InstanceRecord;
   const seen = [{ id: 'vol-1', attachments: [{ instance: 'i-1', state, at: 0 }] }];
-  const disks = disksOn(member, [{ id: 'vol-1', name: 'data' }], seen, seconds * 1000);
+  const disks = disksOn(member, [{ id: 'vol-1', name: 'data' }] as never, seen as never, seconds * 1000);
   return diskReport(REVISION, { ...member, disks }, seconds * 1000);
 };
 

@@ -1,7 +1,7 @@
 import type { LogicalId } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
 import { asideText } from '../../member/set-aside.js';
-import { hasReturned } from '../../member/standing.js';
+import { hasReturned, isReportedEnding } from '../../member/standing.js';
 import type { Undone } from '../../plan.js';
 import { scaleInLimit } from '../../scaling/scale-in-step.js';
 import { declaredSize } from '../../spec/group-spec.js';
@@ -28,7 +28,7 @@ export const surplusOf = (situation: Situation, present: readonly Classified[]):
 const surplusCattle = (situation: Situation, present: readonly Classified[]): Surplus => {
   const { repair } = situation.spec;
   const size = declaredSize(situation.spec.allocation);
-  const shown = present.filter((entry) => entry.bucket !== 'absent');
+  const shown = present.filter((entry) => entry.bucket !== 'absent' && !endsByItself(entry, situation));
   const tagged = shown.filter((entry) => !entry.member.untagged);
   const removable = tagged.filter((entry) => entry.protection === undefined);
   const unwell = tagged.filter((entry) => entry.bucket === 'unhealthy').length;
@@ -82,6 +82,10 @@ const surplusCattle = (situation: Situation, present: readonly Classified[]): Su
     }));
   return { wanted, undone };
 };
+
+/** An event reported the termination of a member that a scale-in may not choose. Counting it would cost a healthy member instead. */
+const endsByItself = ({ member, protection }: Classified, { now }: Situation): boolean =>
+  (member.untagged || protection !== undefined) && isReportedEnding(member, now);
 
 const isStandIn = ({ member, bucket, outdated }: Classified): boolean =>
   member.proving !== undefined && bucket === 'booting' && !outdated;
