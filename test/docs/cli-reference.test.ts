@@ -2,9 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { isFamily } from '../../lib/cli/command.js';
 import { COMMANDS } from '../../lib/cli/commands/index.js';
-import { buildProgram } from '../../lib/cli/program.js';
+import { buildProgram, readCommandLine } from '../../lib/cli/program.js';
 import { referencePage } from '../../lib/cli/reference-page.js';
-import { sections } from '../architecture/documented.js';
 
 const page = readFileSync(new URL('../../docs/reference/cli.md', import.meta.url), 'utf8');
 
@@ -13,7 +12,7 @@ describe('docs/reference/cli.md', () => {
     expect(referencePage(COMMANDS)).toBe(page);
   });
 
-  it('has every command and option that commander knows', () => {
+  it('lists every command, argument and option, and --help explains each', () => {
     const program = buildProgram(COMMANDS, '0', () => undefined);
     const leaves = program.commands.flatMap((child) =>
       child.commands.length > 0 ? child.commands : [child],
@@ -24,20 +23,15 @@ describe('docs/reference/cli.md', () => {
     for (const command of leaves) {
       const path =
         command.parent === program ? command.name() : `${command.parent?.name()} ${command.name()}`;
-      const section =
-        page.split(/^##+ /m).find((part) => new RegExp(`^\`${path}[ \`]`).test(part)) ??
-        expect.fail(`${path} is missing`);
-      const shared = sections(page, 2).get('Shared arguments and options');
-      const explanation = (name: string) =>
-        `${section}${shared}`.split('\n').find((line) => line.startsWith(`- \`${name}\`: `));
-      for (const { flags, long, description } of command.options) {
-        expect(section).toContain(long);
-        expect(explanation(flags), `${path} ${flags}`).toContain(description);
-      }
-      for (const argument of command.registeredArguments) {
-        const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
-        expect(section).toContain(name);
-        expect(explanation(name), `${path} ${name}`).toContain(argument.description);
+      const line = page.split('\n').find((it) => new RegExp(`^\\| \`${path}[ \`]`).test(it));
+      const row = (line ?? expect.fail(`${path} is missing`)).replaceAll('\\|', '|');
+      const help = JSON.stringify(
+        readCommandLine([...path.split(' '), '--help'], COMMANDS, { version: '0', width: 1_000 }),
+      );
+      for (const term of [...command.options, ...command.registeredArguments]) {
+        expect(row).toContain('long' in term ? term.long : term.name());
+        expect(term.description).not.toBe('');
+        expect(help).toContain(JSON.stringify(term.description).slice(1, -1));
       }
     }
     for (const { long } of program.options) {
