@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { READING } from '../../lib/app/api-access.js';
+import { neededAlias } from '../../lib/app/api-access.js';
 import { RPC_CODES } from '../../lib/app/api-types.js';
 import { API_PARAMS, apiMethods } from '../../lib/config/requests/api-params.js';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { EVENT_NAMES } from '../../lib/core/group/group-event.js';
 import { anchorsOf } from '../docs/markdown.js';
 import { type Synthesized, synthesizedWith } from '../support/synthesized.js';
-import { codeSpans, lacking, sections, tableRows, undocumented } from './documented.js';
+import { codeSpans, documentedMethods, lacking, sections, tableRows, undocumented } from './documented.js';
 import { CODE, ROOT, sourceFiles } from './source-files.js';
 
 const page = (name: string): string => readFileSync(join(ROOT, 'docs/reference', name), 'utf8');
@@ -17,25 +17,26 @@ const firstCells = (markdown: string): readonly string[] =>
   tableRows(markdown).flatMap(([first = '']) => codeSpans(first));
 
 describe('the documents', () => {
+  const methods = documentedMethods(page('api.md'));
+
   it('explain every event, and no other', () => {
     expect(undocumented(EVENT_NAMES, firstCells(section('monitoring.md', 'Events')))).toEqual([]);
   });
 
   it('explain every method of the API, and no other', () => {
-    const documented = [...sections(page('api.md'), 3).keys()];
+    const documented = [...methods.keys()];
     expect(undocumented(apiMethods, documented)).toEqual([]);
   });
 
   it.each(Object.entries(API_PARAMS))('explain the parameters and errors of %s', (method, schema) => {
-    const text = sections(page('api.md'), 3).get(method) ?? '';
-    expect(lacking(method, text, Object.keys(schema.shape), RPC_CODES)).toEqual([]);
+    const { parameters, shared } = methods.get(method) ?? expect.fail('no row');
+    const known = Object.keys(schema.shape);
+    expect(lacking(method, `${parameters}\n${shared}`, known, RPC_CODES)).toEqual([]);
+    expect(known).toEqual(expect.arrayContaining(codeSpans(parameters).flatMap((it) => it.split(', '))));
   });
 
-  it('mark the methods that read', () => {
-    const marked = [...sections(page('api.md'), 3)].flatMap(([method, text]) =>
-      text.trimStart().startsWith('*Reads.*') ? [method] : [],
-    );
-    expect(marked.sort()).toEqual([...READING].sort());
+  it.each(apiMethods)('name the alias that %s needs', (method) => {
+    expect(methods.get(method)?.alias).toBe(neededAlias(method, {}));
   });
 
   it('give every error code as it is', () => {

@@ -34,6 +34,24 @@ export const undocumented = (names: readonly string[], documented: readonly stri
   ...documented.filter((name) => !names.includes(name)).map((name) => `${name} is documented and not there`),
 ];
 
+/** Each method of the API page: the cells of its row, and all text that applies to it. */
+export const documentedMethods = (page: string) =>
+  new Map(
+    [...sections(page, 2).values()].flatMap((section) => {
+      const [own = ''] = section.split(/^### /m);
+      if (!own.includes('| Method |')) return [];
+      const shared = own.replaceAll(/^\|.*\n/gm, '');
+      return tableRows(own)
+        .slice(1)
+        .map(([first = '', parameters = '', result = '']) => {
+          const [name = ''] = codeSpans(first);
+          const details = sections(page, 3).get(name) ?? '';
+          const alias = /\*(\w+)\*/.exec(first)?.[1] ?? 'commit';
+          return [name, { alias, parameters, shared, result: `${result}\n${details}` }] as const;
+        });
+    }),
+  );
+
 /** What a method's section lacks: a parameter, or a line of errors that have codes. */
 export const lacking = (
   method: string,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect } from 'vitest';
-import { sections } from '../architecture/documented.js';
+import { codeSpans, documentedMethods } from '../architecture/documented.js';
 import { scenario } from '../support/scenario.js';
 import { cattle, pets, spreadCattle } from '../support/scenario-specs.js';
 
@@ -105,11 +105,11 @@ describe('what the group API tells the command line', () => {
       };
       for (const [method, answer] of Object.entries(asked)) {
         const text = [method, ...(method === 'Group.List' ? ['Group.DescribeGroup'] : [])]
-          .map((name) => sections(API, 3).get(name))
+          .flatMap((name) => codeSpans(documentedMethods(API).get(name)?.result ?? ''))
           .join();
         expect(keysOf(answer), method).not.toEqual([]);
         expect(
-          keysOf(answer).filter((key) => !new RegExp(`["\`]${key}["\`]`).test(text)),
+          keysOf(answer).filter((key) => !new RegExp(`\\b${key}\\b`).test(text)),
           method,
         ).toEqual([]);
       }
