@@ -1,4 +1,4 @@
-import { execFile, spawn } from 'node:child_process';
+import { execFile, execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { testFolder } from '../support/test-folder.js';
 import { commandLines, shellBlocks, wordsOf } from './shell-commands.js';
 
 const PAGE = readFileSync(join(ROOT, 'docs/tasks/write-an-instance-plugin.md'), 'utf8');
-const FILES = [...PAGE.matchAll(/this as `([\w.]+)`[^\n]*\n\n```\w+\n([\s\S]*?)^```$/gm)];
+const COPY = /^cp .*$/m.exec(PAGE)?.[0] ?? 'false';
 const [UP = [], ...COMMANDS] = shellBlocks(PAGE)
   .flatMap(({ text }) => commandLines(text))
   .filter((line) => line.startsWith('npx holdfast '))
@@ -32,7 +32,8 @@ beforeAll(async () => {
   writeFileSync(join(installed, 'package.json'), readFileSync(join(ROOT, 'package.json')));
   symlinkSync(join(ROOT, 'node_modules'), join(installed, 'node_modules'));
   await buildEntry('lib/plugin/index.ts', join(installed, 'dist/lib/plugin'));
-  for (const [, name = '', text = ''] of FILES) writeFileSync(join(folder, name), text);
+  symlinkSync(join(ROOT, 'examples'), join(installed, 'examples'));
+  execSync(COPY, { cwd: folder });
   cli = await builtCli();
 });
 afterAll(() => {
