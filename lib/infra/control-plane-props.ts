@@ -27,8 +27,9 @@ export interface ControlPlaneProps {
    */
   readonly name?: string;
   /**
-   * The VPC in which the functions run. It needs a NAT gateway, or the endpoints that `docs/reference/options.md`
-   * lists.
+   * The VPC in which the functions run.
+   *
+   * It needs a NAT gateway, or the endpoints that `docs/reference/options.md` lists.
    * @default none
    */
   readonly vpc?: IVpc;
@@ -89,14 +90,16 @@ export interface ControlPlaneProps {
    */
   readonly limits?: { readonly instances?: number; readonly perGroup?: number };
   /**
-   * The ARNs of the SQS queues that groups may name in `Scaling.Track`. Holdfast can count their messages, but cannot
-   * read them.
+   * The ARNs of the SQS queues that groups may name in `Scaling.Track`.
+   *
+   * Holdfast can count their messages, but cannot read them.
    * @default none
    */
   readonly scalingQueues?: readonly string[];
   /**
-   * The ARNs of the Lambda functions that groups may name in `Hooks`. Use `grantHooks` to let a function complete its
-   * hooks.
+   * The ARNs of the Lambda functions that groups may name in `Hooks`.
+   *
+   * Use `grantHooks` to let a function complete its hooks.
    * @default none
    */
   readonly hookFunctions?: readonly string[];
@@ -140,20 +143,23 @@ export interface ControlPlaneProps {
    */
   readonly chatTopic?: boolean;
   /**
-   * Removes the permissions to launch, tag and terminate instances. Events and `group describe` report what Holdfast
-   * would do.
+   * Removes the permissions to launch, tag and terminate instances.
+   *
+   * Events and `group describe` report what Holdfast would do.
    * @default false
    */
   readonly observeOnly?: boolean;
   /**
-   * The calls per second that Holdfast may make of each EC2 action, such as `{ RunInstances: 10 }`. Set it if AWS has
-   * raised your limits.
+   * The calls per second that Holdfast may make of each EC2 action, such as `{ RunInstances: 10 }`.
+   *
+   * Set it if AWS has raised your limits.
    * @default `ec2Share` of AWS's default limits
    */
   readonly ec2CallsPerSecond?: Ec2Calls;
   /**
-   * The instances per second that Holdfast may launch once the burst is used up. Set it if AWS has raised the resource
-   * rate of RunInstances.
+   * The instances per second that Holdfast may launch once the burst is used up.
+   *
+   * Set it if AWS has raised the resource rate of RunInstances.
    * @default `ec2Share` of 2, or `ec2CallsPerSecond.RunInstances` if that is more
    */
   readonly ec2InstancesPerSecond?: number;

@@ -8,12 +8,16 @@ export interface Signers {
   /** How many of the keys have to sign. */
   readonly threshold: number;
   /**
-   * OpenSSH public keys, such as `ssh-ed25519 AAAA… ada`, whose comment names the signer. Ed25519 and ECDSA keys work,
-   * including hardware keys. To revoke a key, remove it and deploy.
+   * OpenSSH public keys, such as `ssh-ed25519 AAAA… ada`, whose comment names the signer. Ed25519 and ECDSA keys work, including
+   * hardware keys.
+   *
+   * To revoke a key, remove it and deploy.
    */
   readonly keys: readonly string[];
   /**
-   * A role that may declare an emergency, and then commit without signatures for an hour. Every topic is notified.
+   * A role that may declare an emergency, and then commit without signatures for an hour.
+   *
+   * Every topic is notified.
    * @default none
    */
   readonly emergencyRole?: IRole;

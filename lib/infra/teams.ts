@@ -29,8 +29,9 @@ export interface Team {
    */
   readonly clusters?: readonly string[];
   /**
-   * The IDs or patterns of the EBS snapshots that the team may use; `[]` allows none. Setting it also forbids launch
-   * templates, which can name any snapshot.
+   * The IDs or patterns of the EBS snapshots that the team may use; `[]` allows none.
+   *
+   * Setting it also forbids launch templates, which can name any snapshot.
    * @default any snapshot
    */
   readonly snapshots?: readonly string[];

@@ -34,10 +34,11 @@ describe('docs/reference/config.md', () => {
       Instance: 'Instance.Properties.',
       Flavors: 'Flavor.Properties.',
     }).flatMap(([heading, prefix]) =>
-      tableRows(sections(page, 2).get(heading) ?? '').map((cells) => {
-        const key = `${prefix}${codeSpans(cells[0] ?? '')[0]}`;
+      tableRows(sections(page, 2).get(heading) ?? '').flatMap((cells) => {
         const note = NOTES[/\*([\w ]+)\*$/.exec(cells.at(-1) ?? '')?.[1] ?? ''];
-        return [key, note ?? (/^(?:Instance|Flavor)\./.test(key) ? 'replaces instances' : 'never')];
+        return codeSpans(cells[0] ?? '')
+          .map((name) => `${prefix}${name}`)
+          .map((key) => [key, note ?? (/^(?:Instance|Flavor)\./.test(key) ? 'replaces instances' : 'never')]);
       }),
     );
     const own = keys.filter((key) => !OF_EC2.test(key));
@@ -50,7 +51,7 @@ describe('docs/reference/config.md', () => {
     const fields = keys.map((key) => OF_EC2.exec(key)).filter((match) => match !== null);
     expect(fields.length).toBeGreaterThan(50);
     for (const [, structure = '', field] of fields)
-      expect(sections(page, 3).get(structure)?.split('Refused:')[0]).toMatch(new RegExp(`\`${field}[.\`]`));
+      expect(sections(page, 3).get(structure)).toMatch(new RegExp(`\`${field}[.\`]`));
   });
 
   it('refuses a place that nothing is known of', () => {

@@ -82,6 +82,14 @@ describe('links between documents', () => {
     expect(broken(page, readFileSync(join(ROOT, page), 'utf8'))).toEqual([]);
   });
 
+  it('stay inside the package when they start in the manual', () => {
+    const { files } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+    const targets = pagesBelow('docs').flatMap((page) =>
+      linksOf(readFileSync(join(ROOT, page), 'utf8')).map((link) => join(dirname(page), link)),
+    );
+    expect(targets.filter((it) => ![...files, 'README.md'].some((file) => it.startsWith(file)))).toEqual([]);
+  });
+
   it('are found wherever a reader would click', () => {
     const markdown =
       '[a](docs/reference/api.md), [b](docs/no.md#x), `[c](no.md)`\n\n```sh\n[d](no.md)\n```\n[e](https://e.org)';

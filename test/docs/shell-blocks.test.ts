@@ -61,6 +61,8 @@ const wrongWith = (line: string): string | undefined => {
   if (program === 'docker' && ['pull', 'exec', 'kill'].includes(first)) return undefined;
   // Played with these very options by the tests of signatures.
   if (program === 'ssh-keygen') return undefined;
+  // Run by `write-an-instance-plugin.test.ts`.
+  if (line === 'cp node_modules/holdfast/examples/process-plugin/* .') return undefined;
   // Run word for word by `npm run test:terraform`.
   if (
     /^(?:terraform (?:init|apply|destroy)\b|export TF_VAR_|cp node_modules\/holdfast\/examples\/terraform\/)/.test(
@@ -128,7 +130,7 @@ describe('a shell block', () => {
 
 describe('the figures that pages repeat', () => {
   const README = read('README.md');
-  const DEPLOY = read('docs/start/deploy.md');
+  const MONITORING = read('docs/reference/monitoring.md');
   const BENCH = read('docs/internals/bench.md');
   const pricesOf = (page: string): readonly string[] =>
     [...page.matchAll(/\$\d+(?:\.\d+)?/g)].map(([price]) => price);
@@ -136,14 +138,13 @@ describe('the figures that pages repeat', () => {
   it('are the prices of docs/internals/bench.md and bench/prices.json', () => {
     const prices: readonly { usd?: number }[] = Object.values(JSON.parse(read('bench/prices.json')).prices);
     const listed = prices.flatMap(({ usd }) => (usd === undefined ? [] : [`$${usd.toFixed(2)}`]));
-    const parts = [...BENCH.matchAll(/(?:alarms|metrics) (\d+\.\d\d)/g)].map(([, dollars]) => `$${dollars}`);
     const whole = [...BENCH.matchAll(/dollars a month \| (\$\d+\.\d\d)/g)].flatMap(
       ([, price]) => price ?? [],
     );
-    const named = [...pricesOf(README), ...pricesOf(DEPLOY)];
-    expect(named.length).toBeGreaterThan(6);
-    expect(named.filter((price) => ![...listed, ...parts, ...whole].includes(price))).toEqual([]);
-    for (const price of whole) expect(pricesOf(DEPLOY)).toContain(price);
+    const named = [...pricesOf(README), ...pricesOf(MONITORING)];
+    expect(named).toHaveLength(3);
+    expect(named.filter((price) => ![...listed, ...whole].includes(price))).toEqual([]);
+    expect(pricesOf(README)).toEqual([whole[0], whole.at(-1)]);
   });
 
   it('are the times and calls that the bench measured', () => {

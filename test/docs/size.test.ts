@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { sourceFiles } from '../architecture/source-files.js';
 
 const MAX_PAGES = 40;
-/** The goal is 280,000. Until the manual meets it, this bound stops growth: lower it after a cut. */
-const MAX_BYTES = 375_000;
+const MAX_BYTES = 280_000;
 
 describe('the manual outside docs/internals', () => {
   const pages = sourceFiles(['docs'], /\.md$/).filter(({ path }) => !path.startsWith('docs/internals/'));

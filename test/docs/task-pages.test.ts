@@ -191,7 +191,9 @@ const TASKS: Readonly<Record<string, Task>> = {
     },
   },
   'sick-node.md': {
-    check: ({ running, named }) => {
+    check: ({ running, named, step }) => {
+      expect(step(/cannot-replace/).out).toContain('ami-0abc');
+      expect(running('catalog', /cannot-replace/)).toHaveLength(3);
       expect(running('catalog', /^cloud terminate/)).toEqual([]);
       expect(images(running('catalog'))).toEqual(three('ami-0def'));
       const left = ids(running('catalog', /^cloud fault deleted/));
@@ -227,17 +229,14 @@ const TASKS: Readonly<Record<string, Task>> = {
     },
   },
   'write-a-flavor.md': {
-    // The reader installs the package and saves the page's files.
+    // The reader installs the package.
     prepare: async ({ folder }) => {
       const installed = join(folder, 'node_modules/holdfast');
       mkdirSync(installed, { recursive: true });
       writeFileSync(join(installed, 'package.json'), read('package.json'));
       symlinkSync(join(ROOT, 'node_modules'), join(installed, 'node_modules'));
       await buildEntry('lib/plugin/index.ts', join(installed, 'dist/lib/plugin'));
-      const files = pageOf('write-a-flavor.md').matchAll(
-        /this as `([\w.]+)`[^\n]*\n\n```\w+\n([\s\S]*?)^```$/gm,
-      );
-      for (const [, name = '', text = ''] of files) writeFileSync(join(folder, name), text);
+      symlinkSync(join(ROOT, 'examples'), join(installed, 'examples'));
     },
     check: ({ running, step }) => {
       expect(running('memcached')).toHaveLength(2);

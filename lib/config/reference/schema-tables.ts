@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../core/base/json.js';
 import { type FlavorSchema, groupJsonSchema, rawJsonSchema } from '../document-schema.js';
 import { effectOf, type FieldEffect } from './field-effects.js';
-import { isRefused, type Leaf, leavesOf, membersOf } from './leaf-keys.js';
+import { type Leaf, leavesOf } from './leaf-keys.js';
 import { limitTable } from './limit-table.js';
 import { typeWords } from './schema-types.js';
 import { defaultWords } from './schema-words.js';
@@ -29,54 +29,35 @@ const effectNote = (path: string): string => {
   return effect === usual ? '' : `. *${EFFECT_NOTES[effect]}*`;
 };
 
-const row = ({ path, schema, required }: Leaf, name: string): string => {
-  const cells = [
-    code(name),
+const cellsOf = ({ path, schema, required }: Leaf): string =>
+  [
     defaultWords(path, schema, required, code),
-    `${typeWords(schema)}${suchAs(schema)}`,
+    typeWords(schema),
     `${String(schema.description ?? '')}${effectNote(path)}`,
-  ];
-  return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-};
+  ]
+    .map((cell) => cell.replaceAll('|', '\\|'))
+    .join(' | ');
 
-/** Adds an example for a string, because its type does not show its format. */
-const suchAs = (schema: JsonObject): string => {
-  if (!['string', 'list of strings'].includes(typeWords(schema)) || !Array.isArray(schema.examples))
-    return '';
-  const [first] = schema.examples.flat();
-  const shown = typeof first === 'string' ? first : '';
-  return shown === '' || shown.length > 60 || shown.includes('\n') ? '' : `, such as ${code(shown)}`;
-};
-
+/** Keys with the same default, type and description share a row. */
 const table = (leaves: readonly Leaf[], prefix = ''): string => {
-  const byPath = new Map([...leaves].reverse().map((leaf) => [leaf.path, leaf]));
-  const paths = [...new Set(leaves.map(({ path }) => path))];
-  const rows = paths.flatMap((path) => {
-    const leaf = byPath.get(path);
-    return leaf === undefined ? [] : [row(leaf, path.slice(prefix.length))];
-  });
+  const names = new Map<string, readonly string[]>();
+  for (const leaf of leaves.filter((it) => it === leaves.find(({ path }) => path === it.path)))
+    names.set(cellsOf(leaf), [...(names.get(cellsOf(leaf)) ?? []), code(leaf.path.slice(prefix.length))]);
+  const rows = [...names].map(([cells, keys]) => `| ${keys.join(', ')} | ${cells} |`);
   return ['| Key | Default | Type | Description |', '|---|---|---|---|', ...rows].join('\n');
 };
 
-/** The paths of the refused keys. */
-const refusals = (schema: JsonObject, path = ''): readonly string[] =>
-  membersOf(schema).flatMap(([key, member]): readonly string[] => {
-    const at = path === '' ? key : `${path}.${key}`;
-    if (isRefused(member)) return [at];
-    const items = member.items;
-    const inside = typeof items === 'object' && items !== null && !Array.isArray(items) ? items : member;
-    return refusals(inside as JsonObject, at);
+/** A flavor's keys. A description that an earlier flavor has for the same key is referred to, not repeated. */
+const ofFlavor = (flavor: FlavorSchema, earlier: readonly FlavorSchema[]): string => {
+  const keysOf = ({ properties }: FlavorSchema) => leavesOf(rawJsonSchema(properties), OF_FLAVOR);
+  const known = earlier.flatMap((other) => keysOf(other).map((leaf) => ({ ...leaf, name: other.names[0] })));
+  const leaves = keysOf(flavor).map((leaf) => {
+    const first = known.find(
+      ({ path, schema }) => path === leaf.path && schema.description === leaf.schema.description,
+    );
+    return first ? { ...leaf, schema: { ...leaf.schema, description: `As for ${first.name}` } } : leaf;
   });
-
-const refusedLine = (schema: JsonObject): string => {
-  const refused = refusals(schema);
-  return refused.length === 0 ? '' : `\n\nRefused: ${refused.map(code).join(', ')}.`;
-};
-
-/** A flavor's own keys, and those that it refuses. */
-const ofFlavor = ({ properties }: FlavorSchema): string => {
-  const schema = rawJsonSchema(properties);
-  return `${table(leavesOf(schema, OF_FLAVOR), `${OF_FLAVOR}.`)}${refusedLine(schema)}`;
+  return table(leaves, `${OF_FLAVOR}.`);
 };
 
 const differsFromEc2 = ({ path, schema }: Leaf): boolean =>
@@ -109,9 +90,12 @@ export const keyTables = (flavors: readonly FlavorSchema[]): ReadonlyMap<string,
     ['updating', table(under('Updating'))],
     ['scaling', table(under('Scaling'))],
     ['instance', table(outside([REQUEST, REQUIREMENTS], under(OF_INSTANCE)), `${OF_INSTANCE}.`)],
-    ['request', `${ofEc2(under(REQUEST), `${REQUEST}.`)}${refusedLine(requestOf(schema))}`],
+    ['request', ofEc2(under(REQUEST), `${REQUEST}.`)],
     ['requirements', ofEc2(under(REQUIREMENTS), `${REQUIREMENTS}.`)],
-    ...flavors.map((flavor): [string, string] => [flavor.names[0], ofFlavor(flavor)]),
+    ...flavors.map((flavor, index): [string, string] => [
+      flavor.names[0],
+      ofFlavor(flavor, flavors.slice(0, index)),
+    ]),
   ]);
 };
 
@@ -127,9 +111,6 @@ const ofAnyFlavor = (leaf: Leaf, flavors: readonly FlavorSchema[]): Leaf => {
   };
   return { ...leaf, schema: said[leaf.path] ?? leaf.schema };
 };
-
-const requestOf = (schema: JsonObject): JsonObject =>
-  REQUEST.split('.').reduce<JsonObject>((at, key) => new Map(membersOf(at)).get(key) ?? {}, schema);
 
 const PLACE = /^<!-- keys of ([^\s]+) -->\n[\s\S]{0,100000}?^<!-- end of keys -->$/gm;
 

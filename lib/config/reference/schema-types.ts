@@ -18,7 +18,7 @@ export const typeWords = (schema: JsonObject): string => {
     case 'number':
       return 'number';
     case 'boolean':
-      return `${code('true')} or ${code('false')}`;
+      return 'boolean';
     case 'array':
       return listWords(schema);
     case 'object':

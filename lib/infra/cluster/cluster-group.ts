@@ -10,7 +10,11 @@ import { amazonLinuxFor, missingOnAmazonLinux } from './default-image.js';
 
 /** The instances of one group of a cluster. */
 export interface ClusterNodes {
-  /** The number of instances, or their logical IDs. Some flavors require IP addresses as logical IDs. */
+  /**
+   * The number of instances, or their logical IDs.
+   *
+   * Some flavors require IP addresses as logical IDs.
+   */
   readonly size: number | readonly string[];
   /**
    * The EC2 instance type.
@@ -28,8 +32,10 @@ export interface ClusterNodes {
    */
   readonly spot?: boolean;
   /**
-   * The hop limit of the instance metadata service, from 1 to 64. With 1, only the host and containers on its network can get the
-   * credentials of the node's role, which reads the cluster's join tokens. Setting or changing it replaces the instances.
+   * The hop limit of the instance metadata service, from 1 to 64.
+   *
+   * With 1, only the host and containers on its network can get the credentials of the node's role, which reads the cluster's join
+   * tokens. Setting or changing it replaces the instances.
    * @default the account's or the image's: 2 on Amazon Linux 2023, which lets every container get the credentials
    */
   readonly metadataHopLimit?: number;

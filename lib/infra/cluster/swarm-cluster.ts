@@ -34,13 +34,17 @@ export interface SwarmClusterProps extends ClusterNetworkProps {
    */
   readonly publish?: readonly number[];
   /**
-   * The range from which each overlay network gets a /24, such as `10.128.0.0/12`. It applies only when the swarm is founded; a change
-   * replaces the managers and leaves the pool as it is. @default a range outside the VPC, chosen by the first manager
+   * The range from which each overlay network gets a /24, such as `10.128.0.0/12`.
+   *
+   * It applies only when the swarm is founded; a change replaces the managers and leaves the pool as it is.
+   * @default a range outside the VPC, chosen by the first manager
    */
   readonly addressPool?: string;
   /**
-   * The hop limit of the instance metadata service, for groups that set none. Set it to 1 in a new cluster: containers then cannot use the
-   * role of their node. Setting or changing it replaces the instances. @default the account's or the image's, and a warning at synth
+   * The hop limit of the instance metadata service, for groups that set none.
+   *
+   * Set it to 1 in a new cluster: containers then cannot use the role of their node. Setting or changing it replaces the instances.
+   * @default the account's or the image's, and a warning at synth
    */
   readonly metadataHopLimit?: number;
   /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { pricedCounts } from '../../support/priced-counts.js';
+import { pricedCount } from '../../support/priced-counts.js';
 import { synthesized, synthesizedWith } from '../../support/synthesized.js';
 
 const alarms = () => synthesized().alarms();
@@ -11,7 +11,7 @@ const named = (part: string) => {
 
 describe('alarms', () => {
   it('are as many as the price in the manual counts', () => {
-    expect(pricedCounts('alarms')).toEqual([alarms().length, alarms().length]);
+    expect(pricedCount('alarms')).toBe(alarms().length);
   });
 
   it('go to the topic, and say when they are over', () => {

@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import { ENVIRONMENT } from '../../../lib/core/deployment.js';
-import { pricedCounts } from '../../support/priced-counts.js';
+import { pricedCount } from '../../support/priced-counts.js';
 import { scenario } from '../../support/scenario.js';
 import { cattle } from '../../support/scenario-specs.js';
 import { atLength } from '../../support/thorough.js';
@@ -33,7 +33,7 @@ const tenMinutesAtRest = async (world: World): Promise<Readonly<Record<string, n
         namespace === 'Holdfast' &&
         [...metrics.buckets(namespace, metric, dimensions).keys()].some((at) => at > world.now() - 600_000),
     );
-  expect(pricedCounts('metrics')).toEqual([billed.length, billed.length]);
+  expect(pricedCount('metrics')).toBe(billed.length);
   const counts: Record<string, number> = {};
   for (const { service, operation } of ours)
     if (service !== 'DynamoDB') counts[operation] = (counts[operation] ?? 0) + 1;
