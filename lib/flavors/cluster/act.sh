@@ -1,11 +1,12 @@
 # needs: ../node/node.sh load-member.sh state.sh
-# Admits this member, or runs one of the user's commands on it. Exit 65: the member has to stay. Exit 66: another member has to do it.
+# Admits this member, or runs one of the user's commands on it. Exit 65: the member has to stay. Exit 66: another member has to
+# run the command.
 
 # The user's commands may call this.
 # shellcheck disable=SC2317
 holdfast_members() { bash -c "$HOLDFAST_MEMBERS_COMMAND"; }
 
-# run_command: its output may hold secrets, so it stays on the node.
+# run_command: runs the user's command. Its output may hold secrets, so it stays in the node's log.
 run_command() {
   local code
   export -f holdfast_members

@@ -1,6 +1,6 @@
 # needs: ../node/node.sh ../node/kept.sh ../node/lookup.sh state.sh
-# Runs the user's Init once this member may start: it returns with its data, its address takes part in the founding, or the control
-# plane has admitted it. Settings: Path, Peers, DataDir, and the file `Init`.
+# Runs the user's Init once this member may start: it has returned with its data, its address takes part in the founding, or the
+# control plane has admitted it. Settings: Path, Peers, DataDir, and the file `Init`.
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
 Instance=$(metadata instance-id) || exit
@@ -86,7 +86,7 @@ until may_start; do
   sleep 1
   retry "$((SECONDS < 10 ? 1 : 9))" test -e "$Admitted"
 done
-# The wait has used up some of the time that a new instance has to become healthy. It gets that back, up to ten minutes.
+# The wait has used up some of the time that a new instance has to become healthy. Extend the grace by up to ten minutes.
 GraceUntil=$(($(date +%s) + (SECONDS < 600 ? SECONDS : 600)))
 stage "starting $GraceUntil"
 founds=0

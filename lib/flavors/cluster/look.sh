@@ -29,7 +29,8 @@ if [ "$word" != started ]; then
   exit
 fi
 
-# Files, because a background process of the command may hold a pipe open. They are in memory, because the disk may be full.
+# Output goes to files, because a background process of the command may hold a pipe open. The files are in memory, because the
+# disk may be full.
 work=$(mktemp -d -p /run) || exit
 trap 'rm -rf "$work"' EXIT
 timeout -k 1 "$Timeout" bash -c "$(base64 -d <<<"$Members")" </dev/null >"$work/out" 2>"$work/error"

@@ -15,14 +15,14 @@ stage() {
   echo "$*" >"$Stage.new" && mv "$Stage.new" "$Stage"
 }
 
-# seat_of ADDRESS: the name of its parameter.
+# seat_of ADDRESS: prints the name of the parameter that holds the address's seat.
 seat_of() {
   local a b c d
   IFS=. read -r a b c d <<<"$1"
   echo "$Path/ids/$((a << 24 | b << 16 | c << 8 | d))"
 }
 
-# write_durably FILE: from standard input. A power failure leaves the old text or the new one.
+# write_durably FILE: writes FILE from standard input. A power failure leaves the old text or the new one.
 write_durably() { cat >"$1.new" && sync "$1.new" && mv "$1.new" "$1" && sync "${1%/*}"; }
 
 mark_data() { [ -z "$Kept" ] || write_durably "$DataDir/.holdfast" <<<"$1"; }

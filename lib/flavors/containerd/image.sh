@@ -1,8 +1,8 @@
 # needs: ../node/node.sh ../node/fetch.sh
-# How the image comes to the node. No password is on any command line: keys reach curl through standard input, and ctr
-# reads the registry's from a file in memory that only root can read, for as long as the pull takes.
+# Fetches the image. No password is on a command line: curl reads keys from standard input, and ctr reads the registry's password
+# from a root-only file in memory that exists only during the pull.
 
-# overlayfs, or where the file system cannot carry it (containerd believes it always can) copies.
+# Prints overlayfs, or native if a test mount fails: containerd assumes that overlayfs always works.
 snapshotter() {
   local at kind=native
   at=$(mktemp -d /var/lib/containerd/holdfast.XXXXXX) || return

@@ -1,7 +1,8 @@
 # needs: ../node/node.sh ../node/backup.sh ../node/lookup.sh etcdctl.sh keys.sh snapshot-tool.sh supervise.sh
-# Saves a snapshot by a member that has just read through a quorum, and so lacks nothing that was written before.
+# Saves a snapshot on a member that has just read through a quorum, so the snapshot has every earlier write.
 
-# snapshot FOLDER: verified by the checksum at its end, and by `snapshot status` where the node has a tool for that.
+# snapshot FOLDER: saves FOLDER/file, and verifies it by the checksum at its end, and by `snapshot status` where the node has a
+# tool for that.
 snapshot() {
   local file=$1/file tool
   way 127.0.0.1

@@ -1,5 +1,5 @@
 # needs: ../node/node.sh ../node/secure.sh install.sh member.sh supervise.sh
-# Installs etcd and has it run as a member for as long as the machine lives; ends without waiting for the cluster.
+# Installs etcd and keeps it running as a member. Exits without waiting for the cluster.
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
 stage 'is installing etcd'
@@ -9,7 +9,7 @@ Instance=$(metadata instance-id) || exit
 Address=$(metadata local-ipv4) || exit
 mkdir -p "$DataDir" "${Program%/*}" && chmod 700 "$DataDir" && chown etcd:etcd "$DataDir" || exit
 Owner=etcd
-# etcd reads certificates anew at each connection.
+# etcd reloads its certificates for each connection, so a renewal needs no action.
 take_renewed() { :; }
 keep_renewing DataDir
 declare -p Path Members Join DataDir QuotaBytes CompactionMode Retention Owner Encryption Tls Instance Address >"$Settings"

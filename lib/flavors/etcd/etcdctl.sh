@@ -1,12 +1,12 @@
 # needs: ../node/certificates.sh
-# What etcd's scripts ask and say. Member ids are hexadecimal: etcdctl's own JSON and `fields` print them as 64-bit numbers.
+# Client functions for etcd's scripts. Member ids are hexadecimal here; etcdctl's JSON and `fields` formats print them as 64-bit numbers.
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 
-# scheme: by which this member asks all others.
+# scheme: prints the URL scheme that this member uses to reach all others.
 scheme() { if encryption preferred; then echo https; else echo http; fi; }
 
-# port_of ADDRESS: at which this member asks that one, as `Port`. As long as a member takes clients in the clear at 2379, encrypted ones
-# come to 2378: etcd 3.4.23 mixes them up at one port. 35 is what curl ends with where nobody speaks TLS.
+# port_of ADDRESS: sets `Port` to the client port to use for that member. While a member accepts plaintext on 2379, TLS clients
+# use 2378, because etcd 3.4.23 confuses the two on one port. curl exits with 35 if the port does not speak TLS.
 port_of() {
   Port=2379
   encryption preferred || return 0
@@ -18,10 +18,10 @@ port_of() {
   fi
 }
 
-# version_at ADDRESS:PORT SECONDS: encrypted. At the port for members etcd offers HTTP/2, and does not speak it.
+# version_at ADDRESS:PORT SECONDS: requests /version over TLS. Uses HTTP/1.1, because etcd's peer port offers HTTP/2 but does not speak it.
 version_at() { curl -sf --noproxy '*' --http1.1 -m "$2" -o /dev/null --cacert "$Tls/ca.crt" --cert "$Tls/own.crt" --key "$Tls/own.key" "https://$1/version"; }
 
-# way ADDRESS,...: how etcdctl reaches these members, as `Way`.
+# way ADDRESS,...: sets `Way` to etcdctl's endpoint and TLS flags for these members.
 way() {
   local scheme one urls='' Port
   scheme=$(scheme)
@@ -33,7 +33,7 @@ way() {
   ! encryption preferred || Way+=(--cacert="$Tls/ca.crt" --cert="$Tls/own.crt" --key="$Tls/own.key")
 }
 
-# ctl ADDRESS,... WORD...: etcdctl at these members, for a few seconds. Never through a proxy.
+# ctl ADDRESS,... WORD...: runs etcdctl against these members for at most 6 seconds, never through a proxy.
 ctl() {
   local Way
   way "$1"
@@ -41,14 +41,14 @@ ctl() {
   env -u http_proxy -u https_proxy -u HTTP_PROXY -u HTTPS_PROXY timeout 6 etcdctl "${Way[@]}" --dial-timeout=2s --command-timeout=3s "$@" </dev/null
 }
 
-# hex NUMBER: an unsigned 64-bit number in hexadecimal; bash counts modulo 2^64, and prints it unsigned.
+# hex NUMBER: prints an unsigned 64-bit number in hexadecimal; bash counts modulo 2^64, and prints it unsigned.
 hex() {
   local number=0 at
   for ((at = 0; at < ${#1}; at++)); do number=$((number * 10 + ${1:at:1})); done
   printf '%x' "$number"
 }
 
-# status ADDRESS [with-alarms]: `<cluster> <member> <leader, or 0> <true when it is a learner> [<alarm>...]`. It answers without a quorum, too.
+# status ADDRESS [with-alarms]: prints `<cluster> <member> <leader, or 0> <true when it is a learner> [<alarm>...]`. Needs no quorum.
 status() {
   local answer name
   answer=$(ctl "$1" endpoint status -w fields 2>/dev/null) || return
@@ -62,28 +62,28 @@ status() {
   } | paste -sd ' '
 }
 
-# members ADDRESS: a line `<id> <started|unstarted> <name or -> <address> <voter|learner>` for each in its list. Only a read
-# that went through the quorum just before makes it one to rely on: see `reads`.
+# members ADDRESS: prints `<id> <started|unstarted> <name or -> <address> <voter|learner>` for each listed member. The list is
+# reliable only right after a quorum read: see `reads`.
 members() {
   ctl "$1" member list -w simple 2>/dev/null |
     sed -n 's#^\([0-9a-f]*\), \([a-z]*\), \([^ ,]*\), https*://\([0-9.]*\):[0-9]*[^ ]*, [^ ]*, \(true\|false\)$#\1 \2 \3 \4 \5#p' |
     sed 's/  / - /; s/ true$/ learner/; s/ false$/ voter/'
 }
 
-# health ADDRESS,...: the lines of `endpoint health`, with "is healthy" for each member that answers a linearizable read. From 3.5 on,
-# etcdctl asks for alarms after a successful read, and calls every member unhealthy while there is one.
+# health ADDRESS,...: prints the lines of `endpoint health`, with "is healthy" for each member that answers a linearizable read.
+# From 3.5 on, etcdctl asks for alarms after a successful read, and calls every member unhealthy while there is one.
 health() { ctl "$1" endpoint health 2>&1 | sed -E 's/ is unhealthy: .*(Active Alarm|Unable to fetch the alarm list).*/ is healthy/'; }
 
-# reads ADDRESS: it answers a linearizable read, which takes a quorum. A learner never does.
+# reads ADDRESS: succeeds if the member answers a linearizable read, which needs a quorum. A learner never does.
 reads() { [[ $(health "$1") == *' is healthy'* ]]; }
 
-# has_port ADDRESS: etcd runs there. Without a quorum it does not open its port for clients after a start.
+# has_port ADDRESS: succeeds if etcd answers on its peer port. After a start, etcd opens its client port only once it has a quorum.
 has_port() {
   encryption allowed && version_at "$1:2380" 2 && return
   ! encryption required && curl -sf -m 2 -o /dev/null "http://$1:2380/version"
 }
 
-# speaks ADDRESS CLUSTER: a voter of this very cluster that reads through its quorum.
+# speaks ADDRESS CLUSTER: succeeds if the member is a voter of CLUSTER and can read through its quorum.
 speaks() {
   local cluster learner
   read -r cluster _ _ learner < <(status "$1") || return

@@ -1,5 +1,5 @@
 # needs: ../node/node.sh ../node/fetch.sh member.sh
-# Gets etcd onto the machine, unless it is there: Archive, or the system's package.
+# Installs etcd from Archive or from the distribution's package, unless the image has it.
 
 unpack() {
   local to=/opt/holdfast-etcd file=/opt/holdfast-etcd.tar.gz one

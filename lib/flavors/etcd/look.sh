@@ -1,12 +1,12 @@
 # needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/server-error.sh etcdctl.sh supervise.sh
 # Prints, line by line:
 #   self <hex id>
-#   health <true|false> [reason]     true: it has just read through a quorum
-#   member <hex id> <address> <voter|learner> <leader|follower|unstarted|unreachable>   for each in its list, which a learner has
-#                                    not. unreachable: does not answer over the network; a voter, such a read
+#   health <true|false> [reason]     true: this member has just read through a quorum
+#   member <hex id> <address> <voter|learner> <leader|follower|unstarted|unreachable>   one per listed member; a learner has no
+#                                    list. unreachable: a voter fails a quorum read, or a learner does not answer
 #   end <number of lines before this one>
-# Exit code 0; 67: the same, or nothing, and as far as it sees there is no quorum; 66: unknown, as it is not a member of its
-# group's cluster or not yet, and then `unfounded` and `end 1` when there is no such cluster yet.
+# Exit 0 normally. Exit 67: this member sees no quorum; the output is as above, or empty. Exit 66: unknown, as this node is not (yet) in its
+# group's cluster; the output is `unfounded` and `end 1` if that cluster does not exist yet.
 # Each active alarm is a line `holdfast: alarm <name>` on standard error, which earlier releases ignore. So is, without a
 # quorum, `holdfast: data <voter|learner|none> [index=<committed> revision=<n>]`.
 DataDir=/var/lib/etcd Address=127.0.0.1

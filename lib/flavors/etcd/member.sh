@@ -1,7 +1,7 @@
 # needs: ../node/node.sh ../node/certificates.sh ../node/certify.sh ../node/kept.sh ../node/lookup.sh ../node/secure.sh etcdctl.sh return.sh
-# The life of a member: founds the cluster or joins it, once; then runs from its data. Only two parameters configure
-# etcd: `first`, the instance that founds, and `cluster`, the cluster's id once it is founded. No member joins before
-# that is written, and no client gets in: so a founder that is lost until then has lost nothing.
+# A member founds or joins the cluster once, and then runs from its data. Only two parameters configure etcd: `first`, the
+# founding instance, and `cluster`, the cluster's id once it is founded. No member joins and no client connects before `cluster`
+# is written, so losing the founder before then loses no data.
 
 # stage WORDS: records the current step, for people and for `etcd-look`.
 stage() {
@@ -11,17 +11,17 @@ stage() {
 
 has_data() { compgen -G "$DataDir/member/wal/*.wal" >/dev/null; }
 
-# own_url: as the others have it in their list.
+# own_url: prints this member's peer URL, as it appears in the member list.
 own_url() { if [ -e "$DataDir/holdfast-tls" ]; then echo "https://$Address:2380"; else echo "http://$Address:2380"; fi; }
 
-# client_urls ADDRESS: where it takes clients, the usual port first; see `port_of`.
+# client_urls ADDRESS: prints the URLs that accept clients, the usual port first; see `port_of`.
 client_urls() {
   if encryption required; then printf 'https://%s:2379' "$1"; else printf 'http://%s:2379' "$1"; fi
   ! encryption allowed || printf ',https://%s:2378' "$1"
 }
 
-# launch FLAG...: etcd in the background; its process is $etcd. Only members have the name that the others' ports take;
-# a client's certificate opens the port for clients alone.
+# launch FLAG...: starts etcd in the background, and sets `etcd` to its process id. Peer ports accept only the members' common
+# name, so a client's certificate is valid on the client port alone.
 launch() {
   local own=() secrets=() user Port
   port_of 127.0.0.1
@@ -32,7 +32,7 @@ launch() {
     --cert-file "$Tls/own.crt" --key-file "$Tls/own.key" --trusted-ca-file "$Tls/ca.crt" --client-cert-auth
     --peer-cert-file "$Tls/own.crt" --peer-key-file "$Tls/own.key" --peer-trusted-ca-file "$Tls/ca.crt" --peer-client-cert-auth
   )
-  # The certificates of a cluster that is joined have names of their own.
+  # An existing cluster that the group joins has its own common names in its certificates.
   ! encryption allowed || [ -n "${Join:-}" ] || secrets+=(--peer-cert-allowed-cn "$(member_name)")
   "${own[@]}" etcd --name "$Instance" --data-dir "$DataDir" --listen-peer-urls "$(own_url)" --initial-advertise-peer-urls "$(own_url)" --advertise-client-urls "$(scheme)://$Address:$Port" "${secrets[@]}" ${QuotaBytes:+--quota-backend-bytes "$QuotaBytes"} "$@" &
   etcd=$!
@@ -96,7 +96,7 @@ found() {
   [ "$cluster" = "$1" ] || foreign "$1" "$cluster"
 }
 
-# foreign OWN CLUSTER: the data is not of this group's cluster, whose id is CLUSTER.
+# foreign OWN CLUSTER: reports that the data belongs to cluster OWN instead of the group's CLUSTER, and returns 9.
 foreign() {
   stage "does not start: $DataDir has data of cluster $1, and its group's is $2"
   return 9
@@ -111,7 +111,8 @@ change_list() {
   return 1
 }
 
-# join CLUSTER: through any healthy voter. Another member listed at our address is dead: EC2 gives an address to one instance only.
+# join CLUSTER: adds this member as a learner through any healthy voter. Another member listed at our address is dead: EC2 gives
+# an address to one instance only.
 join() {
   local peer stale answer
   for peer in $Members; do
@@ -129,7 +130,7 @@ join() {
   return 1
 }
 
-# adopt: the cluster that runs at Join becomes the group's.
+# adopt: records the cluster that runs at Join as the group's cluster.
 adopt() {
   local peer cluster
   for peer in $Join; do
@@ -146,7 +147,7 @@ adopt() {
   stage "waits for the cluster to join: none of $Join answers by $(scheme) at port 2379"
 }
 
-# begin: without data. Ends with data of our own, or with $Initial to begin with.
+# begin: founds or joins the cluster from a member without data. Founding creates the data; joining sets `Initial` to the member list.
 begin() {
   local cluster wait=1 code
   clear_data || return
@@ -169,7 +170,7 @@ begin() {
   done
 }
 
-# resume: with data, of this cluster only. The founder may have stopped before it published the id.
+# resume: checks that the existing data belongs to the group's cluster. The founder may have stopped before it published the id.
 resume() {
   local own cluster code
   own=$(cat "$DataDir/holdfast" 2>/dev/null)
@@ -186,7 +187,7 @@ resume() {
   fi
 }
 
-# live: until etcd ends. 0: it is not to be started again.
+# live: runs the member until etcd exits. Returns 0 if etcd must not be restarted.
 live() {
   local Initial error
   exec 9>/run/holdfast-etcd.lock

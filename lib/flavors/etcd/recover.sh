@@ -6,8 +6,8 @@ refuse() {
   exit 65
 }
 
-# rescue FOLDER: what its copy of the data holds, also what etcd has not written to its database yet, as a snapshot. In a network
-# of its own, where no peer hears that it calls itself the only member, and where it needs no encryption.
+# rescue FOLDER: saves a snapshot of the data copy in FOLDER, including entries that etcd has not written to its database yet.
+# Runs in its own network namespace, so no peer sees the forced one-member cluster and no encryption is needed.
 rescue() {
   local etcd code Tls=/none
   ip link set lo up || return

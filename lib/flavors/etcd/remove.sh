@@ -5,7 +5,7 @@ refuse() {
   exit 65
 }
 
-# take_out WHO THROUGH: one try, for the member of this name or address. Each try reads the cluster's state again.
+# take_out WHO THROUGH: tries once to remove the member with this name or address. Each attempt reads the cluster's state again.
 take_out() {
   local leader list member address role id at kind voters=0 serving=0 heir='' majority
   speaks "$2" "$cluster" || refuse 'cannot read through a quorum, so the state of the cluster is unknown'

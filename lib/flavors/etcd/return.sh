@@ -1,14 +1,14 @@
 # needs: ../node/node.sh ../node/certificates.sh ../node/kept.sh ../node/lookup.sh etcdctl.sh member.sh
-# A member whose disk outlives its machine. `holdfast-of` names the instance that the data has served on.
+# Functions for a member whose volume outlives its instance. `holdfast-of` names the instance that last used the data.
 
-# clear_data: makes room for new data. A database without its log can still be restored from, so it is kept.
+# clear_data: moves the old data aside. A database without its log can still be restored from, so it is kept.
 clear_data() { set_aside "$DataDir/member" && rm -f "$DataDir/holdfast" "$DataDir/holdfast-of" && mark_url; }
 
 mark_own() { echo "$Instance" >"$DataDir/holdfast-of"; }
 
 mark_url() { if encryption preferred; then touch "$DataDir/holdfast-tls"; else rm -f "$DataDir/holdfast-tls"; fi; }
 
-# has_moved: its disk is of another step of encryption, and the others have its new URL now: etcd has to listen there.
+# has_moved: updates this member's peer URL if its volume is from another encryption step. On success etcd must restart to listen there.
 has_moved() {
   local member url
   url=$(scheme)://$Address:2380
@@ -20,7 +20,7 @@ has_moved() {
   mark_url
 }
 
-# come_back: goes on as the member that the data is of. Data of another cluster is of no use: it joins as a new member.
+# come_back: resumes as the member that owns the data. If the volume has another cluster's data, joins as a new member.
 come_back() {
   local code
   resume
@@ -28,7 +28,7 @@ come_back() {
   if [ -n "$Kept" ] && [ "$code" = 9 ]; then
     begin && mark_own
   elif [ -n "$Kept" ] && [ "$code" = 0 ]; then
-    # A group that was destroyed took its parameters along, and not its disks.
+    # Destroying a group deletes its parameters, but keeps its volumes.
     lookup "$Path/cluster" >/dev/null
     [ $? != 3 ] || create_parameter "$Path/cluster" "$(cat "$DataDir/holdfast")"
   else
@@ -36,5 +36,5 @@ come_back() {
   fi
 }
 
-# was_out: etcd has ended because the member is not listed, and was not when this machine came: it joins as a new one.
+# was_out: runs after etcd has exited as a removed member. If the removal predates this instance, clears the data to join as a new member.
 was_out() { [ -n "$Kept" ] && [ "$(cat "$DataDir/holdfast-of" 2>/dev/null)" != "$Instance" ] && clear_data; }

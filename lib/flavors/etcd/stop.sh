@@ -1,6 +1,6 @@
 # needs: ../node/node.sh etcdctl.sh supervise.sh
-# Stops the member that runs here: it stays listed, and its disk comes back with another machine. Only while a majority of all voters
-# is healthy without it, and no fewer than Least; 0: no minimum.
+# Stops the local member. It stays listed, and a replacement instance gets its volume. Refuses unless the other healthy voters are
+# a majority of all voters, and at least Least. A Least of 0 skips the check.
 refuse() {
   say "$*"
   exit 65

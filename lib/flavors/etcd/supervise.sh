@@ -1,5 +1,6 @@
 # needs: ../node/node.sh
-# Keeps etcd running: a unit of systemd, or a loop where there is none. One that ends with 0 is no member any more, and stays down.
+# Keeps etcd running with a systemd unit, or with a loop where there is no systemd. Exit code 0 means that the node is no longer a
+# member, so etcd stays down.
 Program=/usr/local/lib/holdfast/etcd
 Settings=/etc/holdfast-etcd
 
@@ -29,7 +30,7 @@ UNIT
 
 is_kept() { [ -e /run/holdfast-etcd.pid ] && ! is_over "$(cat /run/holdfast-etcd.pid)"; }
 
-# Ends it and all that it started; etcd may take its time over SIGTERM.
+# Stops the supervisor and all its processes. SIGKILL follows, because etcd may be slow to handle SIGTERM.
 unsupervise() {
   local group
   if [ -d /run/systemd/system ]; then systemctl stop holdfast-etcd; return; fi

@@ -1,11 +1,12 @@
 # needs: ../node/node.sh ../node/lookup.sh etcdctl.sh
-# Removes Members, by their ids, whose instances are terminated. A member that answers stays, and in doubt all stay.
+# Removes Members, by their ids, whose instances are terminated. A member that answers stays, and so do all if the cluster's state
+# is unknown.
 stay() {
   say "$*"
   exit 65
 }
 
-# take_out ID: when it is not listed (any more), that is done.
+# take_out ID: removes the member. Succeeds if it is not listed.
 take_out() {
   local list state address
   list=$(members 127.0.0.1)

@@ -1,7 +1,7 @@
 # needs: ../node/node.sh ../node/lookup.sh install.sh node-of.sh
-# A node of a Kubernetes cluster. Needs `Path`, `Role` (manager or worker), `Labels`, and of managers `Endpoint` (or
-# nothing), `PodSubnet` (or nothing) and `AddOns`. The first manager founds the cluster with `kubeadm init`; the others wait
-# for it and join. Done once. Nodes are named after their instance, so that none has the name of one that is gone.
+# Boots a Kubernetes node, once. Needs `Path`, `Role` (manager or worker), `Labels`, and on managers `Endpoint`, `PodSubnet` (both
+# may be empty) and `AddOns`. The first manager runs `kubeadm init`; the others wait and join. Nodes are named after their
+# instance, so no name is reused.
 
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
@@ -35,15 +35,15 @@ nodeRegistration:
 CONFIG
 }
 
-# point ADDRESS: by the endpoint's name this node means that API server; its load balancer has no target before the
-# first node is healthy, and does not lead a node back to itself.
+# point ADDRESS: resolves the endpoint's name to ADDRESS on this node. The load balancer has no target until the first node is
+# healthy, and does not route a node to itself.
 point() {
   [ -n "$Endpoint" ] || return 0
   sed -i '/ # holdfast$/d' /etc/hosts
   echo "$1 ${Endpoint%:*} # holdfast" >>/etc/hosts
 }
 
-# keep_pointing: with `manage_etc_hosts`, cloud-init writes the hosts file anew at each boot.
+# keep_pointing: with `manage_etc_hosts`, cloud-init rewrites /etc/hosts at each boot.
 keep_pointing() {
   [ -n "$Endpoint" ] || return 0
   mkdir -p /etc/systemd/system/kubelet.service.d
@@ -75,7 +75,7 @@ save_data() {
   say "has copied etcd's data and ${Pki%/*} to $to"
 }
 
-# etcd_call ADDRESS PATH JSON: by etcd's HTTP gateway on another manager, because the local container may never have started.
+# etcd_call ADDRESS PATH JSON: calls etcd's HTTP gateway on another manager, because the local container may never have started.
 etcd_call() { curl -sf --noproxy '*' -m 10 --cacert "$Pki/etcd/ca.crt" --cert "$Pki/etcd/healthcheck-client.crt" --key "$Pki/etcd/healthcheck-client.key" -d "$3" "https://$1:2379/v3/cluster/$2"; }
 
 # leave_etcd ADDRESS: `kubeadm reset` leaves the member of an unfinished join listed. That fails all later joins, and costs a cluster of
@@ -102,10 +102,10 @@ start_over() {
   rm -f "$Failed"
 }
 
-# own_cluster: the id of the cluster that this manager belongs to.
+# own_cluster: prints the id of this manager's cluster.
 own_cluster() { kube get namespace kube-system -o 'jsonpath={.metadata.uid}'; }
 
-# found: `cluster` last, since the others wait for it. If another manager was faster, this cluster is abandoned.
+# found: writes `cluster` last, since the others wait for it. If another manager was faster, this cluster is abandoned.
 found() {
   local key addon own
   key=$(openssl rand -hex 32)
@@ -129,8 +129,8 @@ found() {
 
 announce() { retry 120 put_parameter "$Path/managers/$Id" "$Address"; }
 
-# join CLUSTER: through any manager that answers. A manager that has entered goes on from there, and waits while its API server is
-# silent: a second join would fail, and the reset after it would delete its copy of etcd's data.
+# join CLUSTER: joins through any manager that answers. A manager that has already joined waits for its API server instead: a
+# second join would fail, and the reset after it would delete its copy of etcd's data.
 join() {
   local own token hash key address
   if [ "$Role" = manager ] && [ -e /etc/kubernetes/admin.conf ] && [ ! -e "$Failed" ]; then
@@ -167,7 +167,7 @@ enter() {
   return 1
 }
 
-# keep_renewing: every hour, on every manager; a token lives for a day and the certificates for two hours.
+# keep_renewing: runs `renew` hourly on each manager; a token lasts a day and the certificates two hours.
 keep_renewing() {
   local file=/usr/local/lib/holdfast/kubernetes-renew
   mkdir -p "${file%/*}"

@@ -5,7 +5,7 @@
 
 refuse() { say "$*"; exit "$QUORUM_REFUSED"; }
 
-# keeps_quorum NODE: whether etcd can decide without its member.
+# keeps_quorum NODE: succeeds if etcd keeps its quorum without the node's member.
 keeps_quorum() {
   local list rest
   list=$(members) || refuse "the members of etcd cannot be read"
@@ -15,16 +15,16 @@ keeps_quorum() {
   [ $((Left * 2)) -gt "$Rest" ]
 }
 
-# stay NODE: as if nothing had happened.
+# stay NODE: uncordons the node, unless it was cordoned before the drain.
 stay() { [ "$Was" = cordoned ] || kube uncordon "$1" >&2; }
 
-# leave_etcd NODE: one attempt, which checks the quorum first.
+# leave_etcd NODE: checks the quorum, then tries once to remove the node's etcd member.
 leave_etcd() {
   keeps_quorum "$1" || { stay "$1"; refuse "$Left of the $Rest other members of etcd answer, not a majority"; }
   take_out "$1"
 }
 
-# retire NODE ROLE STATE
+# retire NODE ROLE STATE: drains and deletes the node, and removes its etcd member if it has one.
 retire() {
   [ "$2" = worker ] || keeps_quorum "$1" || refuse "$Left of the $Rest other members of etcd answer, not a majority"
   kube cordon "$1" >&2

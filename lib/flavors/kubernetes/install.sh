@@ -1,5 +1,5 @@
 # needs: ../node/node.sh
-# Makes the machine one that kubeadm can use. It installs what the image lacks from the package sources that the image has.
+# Prepares the machine for kubeadm. Installs missing packages from the image's package sources.
 
 has() { command -v "$1" >/dev/null; }
 
@@ -36,8 +36,9 @@ configure_containerd() {
   lacks "a containerd that can be configured: set SystemdCgroup = true in $file"
 }
 
-# stop_pods_at_shutdown: pods belong to no service, so they would run on without network and containerd until systemd's last signal. An API
-# server that outlives its etcd does not end. So pods get Kubernetes' default grace of 30 seconds first, and etcd ends after them.
+# stop_pods_at_shutdown: pods belong to no service, so they would run on without network and containerd until systemd's last
+# signal. An API server that outlives its etcd does not exit. So pods get Kubernetes' default grace of 30 seconds first, and etcd
+# stops after them.
 stop_pods_at_shutdown() {
   local file=/usr/local/lib/holdfast/kubernetes-stop
   install -D /dev/stdin "$file" <<'STOP'
@@ -57,7 +58,7 @@ STOP
   systemctl -q enable --now holdfast-pods
 }
 
-# What kubeadm's preflight checks ask for.
+# Satisfies kubeadm's preflight checks.
 tune_machine() {
   swapoff -a
   sed -i '/^[^#].*[[:space:]]swap[[:space:]]/d' /etc/fstab

@@ -1,10 +1,10 @@
 # needs: ../node/node.sh ../node/data-folder.sh node-of.sh speak.sh
-# kubernetes-look: the cluster's own list of nodes, from an API server that has a quorum, and the members of its etcd.
+# kubernetes-look: lists the cluster's nodes, from an API server that has a quorum, and the members of its etcd.
 # Prints
 #   node <name> <instance id or -> <control-plane|worker> <Ready|NotReady|Unknown> <schedulable|cordoned>
 #   member <hex id> <address> <voter|learner> <node name or -> <leader|follower|unreachable>
 #   end <number of lines before>
-# CANNOT_SAY: not of the control plane, or its API server does not answer; `cluster none` when none is founded yet.
+# CANNOT_SAY: this node is not in the control plane, or its API server does not answer; `cluster none` when none is founded yet.
 # QUORUM_LOST: its etcd has no leader.
 
 report_disk "$EtcdData"

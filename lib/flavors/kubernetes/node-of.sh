@@ -1,6 +1,5 @@
 # needs: ../node/node.sh ../node/lookup.sh
-# What the boot script of a control-plane node and the documents share. Needs `Path`, where the cluster's nodes tell each
-# other of themselves.
+# Shared by the boot script and the documents. Needs `Path`, the prefix of the cluster's parameters.
 
 CANNOT_SAY=66
 QUORUM_LOST=67
@@ -11,11 +10,11 @@ Failed=$Done-failed
 EtcdData=/var/lib/etcd/member
 Pki=/etc/kubernetes/pki
 
-# kube ARGUMENTS...: the API server of this node, which reads through the quorum of etcd.
+# kube ARGUMENTS...: runs kubectl on this node's API server, which reads through etcd's quorum.
 kube() { timeout "${Moment:-8}" kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$Address:6443" --request-timeout=4s "$@"; }
 
-# etcd ARGUMENTS...: etcdctl, inside the container that kubeadm runs etcd in. Member ids are hexadecimal in its plain output.
-# It uses ctr, which comes with containerd: from 1.32 on, kubeadm's package does not install crictl.
+# etcd ARGUMENTS...: runs etcdctl in kubeadm's etcd container. Member ids are hexadecimal in its plain output. It uses ctr, which
+# comes with containerd: from 1.32 on, kubeadm's package does not install crictl.
 etcd() {
   local running container
   running=$(timeout 5 ctr -n k8s.io task ls | awk '$3 == "RUNNING" { print $1 }')
@@ -24,14 +23,14 @@ etcd() {
   timeout 8 ctr -n k8s.io task exec --exec-id "holdfast-$BASHPID-$RANDOM" "$container" etcdctl --command-timeout=3s --endpoints="${Endpoints:-https://127.0.0.1:2379}" --cacert="$Pki/etcd/ca.crt" --cert="$Pki/etcd/healthcheck-client.crt" --key="$Pki/etcd/healthcheck-client.key" "$@" </dev/null
 }
 
-# private FILE: takes what is to be in it from standard input; nobody else may read it.
+# private FILE: writes standard input to a file that only its owner can read.
 private() { (umask 077 && cat >"$1"); }
 
-# masked: without bootstrap tokens and certificate keys.
+# masked: redacts bootstrap tokens and certificate keys.
 masked() { sed -E 's/[a-z0-9]{6}\.[a-z0-9]{16}/(token)/g; s/[0-9a-f]{64}/(key)/g'; }
 
-# renew [KEY]: a bootstrap token for a day, and the certificates of the control plane for two hours, sealed with the key
-# that is known, or else with this one. Nodes join with what then stands in the parameters.
+# renew [KEY]: creates a bootstrap token for a day, and uploads the control plane's certificates for two hours, encrypted with
+# KEY, else the stored key or a new one. Publishes the token and key for joining nodes.
 renew() {
   local token hash key config=/run/holdfast-kubernetes-certs
   read -r _ _ key < <(lookup "$Path/manager-token")

@@ -1,5 +1,5 @@
 # needs: ../node/node.sh node-of.sh speak.sh
-# kubernetes-rotate: new bootstrap tokens and a new key for the certificates. The old ones are worth nothing at once.
+# kubernetes-rotate: replaces the bootstrap tokens and the certificate key. The old ones become invalid immediately.
 
 speak
 kube -n kube-system delete secret --field-selector type=bootstrap.kubernetes.io/token >&2 || { say "cannot delete the tokens"; exit 1; }

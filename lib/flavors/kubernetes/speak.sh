@@ -15,13 +15,13 @@ speak() {
   Address=$(metadata local-ipv4) || cannot_say "the metadata service does not answer"
 }
 
-# nodes: a line for each, as `kubernetes-look` prints it.
+# nodes: prints one line per node, in the format of `kubernetes-look`.
 nodes() {
   kube get nodes -o go-template='{{range .items}}{{$role := "worker"}}{{$ready := "Unknown"}}{{range $key, $_ := .metadata.labels}}{{if eq $key "node-role.kubernetes.io/control-plane"}}{{$role = "control-plane"}}{{end}}{{end}}{{range .status.conditions}}{{if eq .type "Ready"}}{{if eq .status "True"}}{{$ready = "Ready"}}{{else if eq .status "False"}}{{$ready = "NotReady"}}{{end}}{{end}}{{end}}node {{.metadata.name}} {{with index .metadata.labels "holdfast.io/instance"}}{{.}}{{else}}-{{end}} {{$role}} {{$ready}} {{if .spec.unschedulable}}cordoned{{else}}schedulable{{end}}{{"\n"}}{{end}}'
 }
 
-# members: a line for each member of etcd, as `kubernetes-look` prints it. One that is not started has no name yet. The
-# first yes or no of a status says whether it leads; which column that is depends on the version.
+# members: prints one line per etcd member, in the format of `kubernetes-look`. An unstarted member has no name yet. The first
+# boolean in a status line marks the leader; its column depends on etcd's version.
 members() {
   local list status
   list=$(etcd member list) || return
@@ -30,7 +30,7 @@ members() {
     { split($4, url, "[/:]+"); print "member", $1, url[2], ($6 == "true" ? "learner" : "voter"), ($3 == "" ? "-" : $3), ($1 in state ? state[$1] : "unreachable") }' <(echo "$status") <(echo "$list")
 }
 
-# without_leader: an election is over in a moment; after that too few are left.
+# without_leader: succeeds if etcd reports no leader three times. An election is shorter than that, so the quorum is lost.
 without_leader() {
   local tries
   for tries in 1 2 3; do
@@ -39,13 +39,13 @@ without_leader() {
   done
 }
 
-# is_out NODE: etcd has no member of that name or id.
+# is_out NODE: succeeds if etcd has no member of that name or id.
 is_out() {
   local list
   list=$(members) && ! awk -v name="$1" '$5 == name || $2 == name { found = 1 } END { exit !found }' <<<"$list"
 }
 
-# take_out NODE: one attempt to remove its etcd member, dead or alive; a leader hands over first.
+# take_out NODE: tries once to remove the node's etcd member, running or not. A leader first transfers its leadership.
 take_out() {
   local list member address state
   list=$(members) || return
@@ -58,7 +58,7 @@ take_out() {
   is_out "$1"
 }
 
-# forget INSTANCE: deletes its entry, so that no node contacts it any more.
+# forget INSTANCE: deletes the manager's parameter, so that no node contacts it any more.
 forget() {
   lookup "$Path/managers/$1" >/dev/null
   [ $? = 3 ] || delete_parameter "$Path/managers/$1"

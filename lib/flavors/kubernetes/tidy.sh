@@ -1,6 +1,6 @@
 # needs: ../node/node.sh node-of.sh speak.sh
-# kubernetes-tidy: removes nodes whose instance is terminated. `Nodes`: their names, or the ids of members of
-# etcd that have none. One that is Ready, or whose etcd answers, stays and fails the command.
+# kubernetes-tidy: removes nodes whose instance is terminated. `Nodes`: their names, or the ids of members of etcd that have none.
+# A node that is Ready, or whose etcd answers, stays and fails the command.
 
 speak
 list=$(nodes) || cannot_say "its API server does not answer"

@@ -1,7 +1,7 @@
 # needs: ../node/node.sh ../node/backup.sh ../node/lookup.sh data.sh galera.sh
-# Saves a copy of this member's data by mariabackup, made ready to start from.
+# Backs up this member's data with mariabackup. The backup is prepared, so a server can start from it.
 
-# copy FOLDER: needs room for the data, and for the file that it is packed into.
+# copy FOLDER: writes the backup to FOLDER/file. Needs disk space for both a copy of the data and its archive.
 copy() {
   { command -v mariabackup || packages mariadb-backup; } >/dev/null 2>&1 || { say 'mariabackup cannot be installed'; return 1; }
   mariabackup --backup --user=root --target-dir="$1/data" 2>"$1/log" >&2 && mariabackup --prepare --target-dir="$1/data" 2>>"$1/log" >&2 ||
@@ -11,6 +11,6 @@ copy() {
 
 is_synced || { say 'is not in sync with its cluster'; exit 66; }
 cluster=$(lookup "$Path/cluster") || { say "cannot read $Path/cluster"; exit 66; }
-# Whoever has founded a new cluster after a loss still has the backup of the old one as the newest.
+# An empty cluster is not backed up, so that after a loss the backup of the old cluster stays the newest.
 [ "$(tables)" != 0 ] || { say 'the cluster holds no table yet'; exit 66; }
 back_up "$cluster.tar.gz" "$Scratch-saving" copy

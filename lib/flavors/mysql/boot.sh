@@ -1,6 +1,6 @@
 # needs: ../node/node.sh ../node/kept.sh ../node/lookup.sh ../node/secure.sh encrypt.sh galera.sh history.sh return.sh
-# Makes this machine a member of a Galera cluster: the one that claims it first founds it, all others join.
-# Settings: Path, and Peers: the addresses of all members with commas between.
+# Makes this machine a member of a Galera cluster. The instance that creates the parameter `first` founds it; all others join.
+# Settings: Path, and Peers, the comma-separated addresses of all members.
 exec >>/var/log/holdfast.log 2>&1
 
 give_up() {
@@ -61,7 +61,7 @@ $(encryption_lines)
 CNF
 }
 
-# may_found: 0 when this instance is to found the cluster, 3 when it is founded, 1 while another instance is founding it.
+# may_found: returns 0 if this instance must found the cluster, 3 if the cluster exists, and 1 while another instance is founding it.
 may_found() {
   local code
   lookup "$Path/cluster" >/dev/null
@@ -70,14 +70,14 @@ may_found() {
   create_parameter "$Path/first" "$Id" || [ "$(lookup "$Path/first")" = "$Id" ]
 }
 
-# settled: it is decided whether this member founds or joins.
+# settled: succeeds once this member knows whether it founds or joins. Sets `How` to the result of `may_found`.
 settled() {
   may_found
   How=$?
   [ "$How" != 1 ]
 }
 
-# published: the cluster's id is in Parameter Store, ours or an earlier one.
+# published: writes this cluster's id to Parameter Store, or sets `Theirs` to the id that is already there.
 published() {
   create_parameter "$Path/cluster" "$Own" || is_named
 }
@@ -91,7 +91,7 @@ join() {
   [ "$(status wsrep_cluster_state_uuid)" = "${Theirs:0:36}" ] || say "has joined a cluster other than $Path/cluster"
 }
 
-# adopt: joins the cluster that runs at Join, which so becomes the group's.
+# adopt: joins the cluster that runs at Join, and records it as the group's cluster.
 adopt() {
   start
   until is_synced; do sleep 2; done
@@ -100,7 +100,7 @@ adopt() {
   retry 600 published && belong "${Theirs:-$Own}" || give_up "cannot publish the cluster"
 }
 
-# begin: without data.
+# begin: founds or joins the cluster from a member without data.
 begin() {
   retry 600 withdraw || give_up "cannot write to $Path/ids"
   [ -z "$Join" ] || { adopt; return; }
@@ -121,7 +121,7 @@ enter() {
   say "is a member of $(status wsrep_cluster_size)"
 }
 
-# enter_at_boots: user data runs once, so a unit does the same at each later boot.
+# enter_at_boots: user data runs once, so a unit runs `enter` at each later boot.
 enter_at_boots() {
   local program=/usr/local/lib/holdfast/mysql
   [ -d /run/systemd/system ] || return 0
@@ -138,7 +138,7 @@ enter_at_boots() {
 is_synced && exit 0
 needs_curl
 { Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || give_up "the metadata service does not answer"
-# Its packages of MariaDB come without Galera (release notes of Amazon Linux 2023, all of mariadb105).
+# Amazon Linux's MariaDB packages come without Galera (release notes of Amazon Linux 2023, all of mariadb105).
 installed || ! grep -qs '^ID="\?amzn' /etc/os-release || lacks 'MariaDB with Galera, and Amazon Linux has no package of it: use Ubuntu, Debian or an image that has both'
 hold_server
 installed || retry 300 install_aside || give_up "MariaDB cannot be installed"

@@ -1,10 +1,10 @@
 # needs: galera.sh
-# What is the user's in a Galera cluster.
+# Definitions for the user's data in a Galera cluster, which excludes the system schemas.
 OWN="NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')"
 
-# tables: how many, once this member has applied what others had committed. It fails when the server does not answer.
+# tables: prints the number of user tables, once this member has applied the others' commits. Fails if the server does not answer.
 tables() { sql "SET wsrep_sync_wait = 1; SELECT COUNT(*) FROM information_schema.tables WHERE table_schema $OWN"; }
 
-# Where there is room for a copy of it.
+# The path prefix of scratch folders, on a disk with space for a copy of the data.
 Scratch=/var/lib/holdfast
 [ "$Data" != "$OnVolume" ] || Scratch=$Folder/galera.scratch

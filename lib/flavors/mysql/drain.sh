@@ -1,5 +1,5 @@
 # needs: ../node/node.sh galera.sh
-# Removes this member from its cluster. `Majority`: of the declared members; at least that many remain.
+# Removes this member from its cluster. At least `Majority` members, a majority of the declared ones, must remain.
 if ! values=$(sql "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'") || ! is_primary; then
   say "is not in a primary component"
   stop

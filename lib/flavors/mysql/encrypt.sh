@@ -1,9 +1,9 @@
 # needs: ../node/certificates.sh ../node/certify.sh galera.sh
-# An encrypted Galera cluster.
+# Configures TLS for a Galera cluster.
 Owner=mysql
 
-# certify_peer: Galera takes whoever its CA has signed for a member, and hands it all data. So members show each other a second
-# certificate, by a CA with the same key and another name, which has signed no client's.
+# certify_peer: issues a second certificate for use between members. Galera accepts any certificate from its CA as a member's, and
+# sends the holder all data. So this one comes from a CA with the same key and another name, which signs no client certificates.
 certify_peer() {
   lasts "$Tls/peer.crt" 60 && return
   pem ca.key || return
@@ -13,8 +13,8 @@ certify_peer() {
   cp "$Tls/members.crt" ca.crt && sign_own peer && keep peer.crt members.crt
 }
 
-# Both sides of a copy have to agree on whether it is encrypted, and who joins tells the donor only the name of a script. So the
-# encrypted copy has a name of its own, and reads the options under [sst.tls].
+# Both sides of a state transfer must agree on encryption, and the joiner sends the donor only a script name. So the encrypted
+# transfer has its own script, which reads the options under [sst.tls].
 prepare_encryption() {
   encryption allowed || return 0
   command -v stunnel >/dev/null || packages stunnel4 || packages stunnel || return
@@ -22,7 +22,7 @@ prepare_encryption() {
   privately certify_peer && cp "$Tls/own.crt" "$Tls/served.crt"
 }
 
-# encryption_lines: of the server's options. With `socket.dynamic` (Galera 26.4.8), members fall back to the clear.
+# encryption_lines: prints the server's TLS options. With `socket.dynamic` (Galera 26.4.8), members fall back to plaintext.
 encryption_lines() {
   local dynamic=';socket.dynamic=true'
   encryption allowed || return 0

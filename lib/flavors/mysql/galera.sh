@@ -1,13 +1,13 @@
 # needs: ../node/node.sh
-# What the boot script and the documents of mysql share. Root logs in through the server's socket: there is no password.
+# Shared by mysql's boot script and documents. Root logs in through the server's socket: there is no password.
 
-# On a volume the data has a folder of its own, since a copy from another member removes all else that is beside it. No database has
+# On a volume the data has a folder of its own, since a state transfer deletes everything else in that folder. No database has
 # such a name. $Belongs names the cluster whose history the data is a part of; $Waits says why the server is not started. systemd
 # starts the server only while $Allowed exists, and so never by itself at a boot.
 Folder=/var/lib/mysql
 OnVolume=$Folder/galera.data Waits=/run/holdfast-mysql.waits Allowed=/run/holdfast-mysql.allowed
 Config=/etc/my.cnf.d/zz-holdfast.cnf
-# The process id of the server, if its last answer was Synced. A joiner has never been.
+# This file holds the server's process id if its last reported state was Synced, which is never true of a joiner.
 WasSynced=/run/holdfast-mysql.synced
 locate() {
   Data=$Folder Belongs=/var/lib/holdfast/galera.cluster
@@ -18,18 +18,18 @@ locate
 
 sql() { timeout "${SqlSeconds:-10}" mariadb --skip-ssl -u root -N -B -e "$1" 2>/dev/null; }
 
-# status NAME: of the cluster, as this member sees it.
+# status NAME: prints a status variable of this member's server.
 status() { sql "SHOW GLOBAL STATUS LIKE '$1'" | cut -f 2; }
 
 is_synced() { [ "$(status wsrep_cluster_status) $(status wsrep_ready) $(status wsrep_local_state_comment)" = 'Primary ON Synced' ]; }
 
 is_primary() { [ "$(status wsrep_cluster_status)" = Primary ]; }
 
-# responds ADDRESS: whether its server does. To be refused is an answer, too. A server that waits for a cluster gives none.
-# With TLS, the client would not believe the refusal of a host that has no account.
+# responds ADDRESS: succeeds if that server answers, even with a refusal. A server that waits for a cluster does not answer. TLS
+# is off, because with TLS the client would not trust the refusal sent to a host that has no account.
 responds() { timeout "${SqlSeconds:-10}" mariadb-admin --no-defaults --skip-ssl --connect-timeout=3 -h "$1" ping >/dev/null 2>&1; }
 
-# others_answer: whether another of `Peers` does.
+# others_answer: succeeds if another member in `Peers` responds.
 others_answer() {
   local peer
   for peer in ${Peers//,/ }; do
@@ -46,7 +46,7 @@ packages() {
   fi
 }
 
-# start [--wsrep-new-cluster]: the server; one that fails is started again, until it is stopped.
+# start [--wsrep-new-cluster]: starts the server, which restarts after each failure until it is stopped.
 start() {
   if [ -d /run/systemd/system ]; then
     touch "$Allowed"
@@ -66,7 +66,7 @@ start() {
     done' holdfast-mariadb "${1:-}" </dev/null >>/var/log/holdfast-mariadb.log 2>&1 7>&- &
 }
 
-# stop: it says goodbye to the others, which then need fewer for a majority.
+# stop: stops the server gracefully, so the remaining members no longer count it for their quorum.
 stop() {
   if [ -d /run/systemd/system ]; then
     timeout 120 systemctl stop mariadb
@@ -79,7 +79,7 @@ stop() {
 
 is_down() { ! pgrep -x mariadbd >/dev/null; }
 
-# found: a cluster that begins with this member's data.
+# found: bootstraps a cluster from this member's data.
 found() {
   [ ! -e "$Data/grastate.dat" ] || sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' "$Data/grastate.dat"
   rm -f "$Data/gvwstate.dat"

@@ -1,11 +1,11 @@
 # needs: ../node/node.sh galera.sh
-# What the boot script and a recovery share, so that a member's data goes on in one cluster only.
+# Shared by the boot script and recovery, so that a member's data is used in one cluster only.
 
-# undisturbed COMMAND...: nobody else starts or stops the server meanwhile.
+# undisturbed COMMAND...: runs COMMAND under a lock, so that the boot script and a recovery never start or stop the server at once.
 undisturbed() { { flock 7 && "$@"; } 7>/run/holdfast-mysql.lock; }
 
-# belong CLUSTER
+# belong CLUSTER: durably records the cluster that this member's data belongs to.
 belong() { mkdir -p "${Belongs%/*}" && echo "$1" >"$Belongs" && sync "$Belongs"; }
 
-# withdraw: before the server starts, what this member has told of its data is taken back; see return.sh.
+# withdraw: clears this member's published write position. Call it before the server starts; see return.sh.
 withdraw() { put_parameter "$Path/ids/$Address" - String && rm -f "$Waits"; }

@@ -1,3 +1,3 @@
 # needs: ../node/node.sh galera.sh
-# Stops this member, whose group ends while the Old members go on: they do not count on one that has said goodbye.
+# Stops this member when its group is destroyed and the Old members remain. After a graceful stop, their quorum no longer counts it.
 stop || { say 'mariadbd does not stop'; exit 65; }

@@ -1,17 +1,17 @@
 # needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/server-error.sh galera.sh
-# What this member sees of its cluster:
+# Prints this member's view of its cluster:
 #   cluster <uuid>
 #   status <Primary|non-Primary|Disconnected>
 #   state <Synced|Donor/Desynced|Joining...|Joined|...>
 #   ready <ON|OFF>
 #   member <uuid or -> <address>, one line each
 #   end <number of lines before>
-# Exit 66: the server does not answer; `cluster none` before it when no cluster is founded yet. Exit 67: it has data, and
+# Exit 66: the server does not answer; the output is `cluster none` if no cluster is founded yet. Exit 67: the member has data, and
 # finds no healthy member.
 # On standard error, where earlier releases read only the last line:
 #   holdfast: data <voter|none> [seqno=<last write>]   outside a primary component
 #   holdfast: stalled                                  the server was Synced, copies no data, and now hangs
-#   holdfast: silent <address>                         that member has called itself stalled, and does not answer from here
+#   holdfast: silent <address>                         that member has reported itself stalled, and does not answer from here
 
 # A pass waits ten seconds for this script.
 SqlSeconds=5
@@ -38,7 +38,7 @@ values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
     exit 66
   fi
   [ ! -s "$Waits" ] || { say "$(cat "$Waits")"; exit 67; }
-  # A server that waits for a primary component answers nothing. That is all that members of earlier releases show after all have rebooted.
+  # A server that waits for a primary component does not answer. After all members reboot, those of earlier releases show no other sign.
   if has_data; then
     Peers=$(sed -n 's|^wsrep_cluster_address = gcomm://||p' "$Config" 2>/dev/null) Address=$(sed -n 's/^wsrep_node_address = //p' "$Config" 2>/dev/null)
     [ -z "$Peers" ] || others_answer || { say 'has data, and no member is healthy'; exit 67; }
@@ -49,7 +49,8 @@ values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
   if pgrep -x mariadbd >/dev/null; then say "mariadbd runs, but does not answer yet$error"; else say "$(lack || echo "mariadbd is not running$error")"; fi
   exit 66
 }
-# A member that joined while this one copied its data stays missing in its addresses (seen with Galera 26.4.23). The table has all.
+# A member that joined while this one copied its data stays missing from wsrep_incoming_addresses (seen with Galera 26.4.23). The
+# table lists all members.
 if awk -F '\t' '{ value[$1] = $2 } END { exit value["wsrep_local_state_comment"] != "Synced" || split(value["wsrep_incoming_addresses"], all, ",") == value["wsrep_cluster_size"] }' <<<"$values"; then
   values+=$'\n'$(sql "SELECT 'wsrep_incoming_addresses', GROUP_CONCAT(node_incoming_address) FROM mysql.wsrep_cluster_members HAVING COUNT(*) > 0")
 fi

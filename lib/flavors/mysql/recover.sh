@@ -25,7 +25,7 @@ go_on_alone() {
 
 Cluster=$(lookup "$Path/cluster")
 [ $? != 1 ] || { say "cannot read $Path/cluster"; exit 66; }
-# With others in reach it comes back by itself.
+# A member that can reach the others rejoins the primary component by itself.
 retry 20 is_primary || undisturbed go_on_alone
 retry 60 is_synced || {
   say "cannot create a cluster from this member"

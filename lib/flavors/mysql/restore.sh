@@ -1,6 +1,6 @@
 # needs: ../node/node.sh ../node/restore.sh data.sh galera.sh
-# Loads a backup, From, into the cluster, where that has no table: a server beside this member has the backup's data, and what it
-# has is written through this member to all.
+# Loads the backup From into the cluster, if the cluster has no table. A temporary server runs on the backup's data, and its dump
+# is written through this member to all others.
 beside=$Scratch-restoring/socket
 Restored=/run/holdfast-restored
 # The largest max_allowed_packet that MariaDB accepts. The backup does not say which limit its rows were written under.
@@ -12,7 +12,7 @@ end_beside() {
   rm -rf "$folder"
 }
 
-# ask_beside QUERY
+# ask_beside QUERY: runs a query on the temporary server.
 ask_beside() { mariadb --socket="$beside" -u root --default-character-set=utf8mb4 -N -B -r -e "$1"; }
 
 # dump_beside ARGUMENT...: Galera replicates no locks, and no transaction above 2 GB, so each INSERT commits by itself.
@@ -20,15 +20,16 @@ dump_beside() { mariadb-dump --socket="$beside" -u root --max-allowed-packet="$M
 
 has_option() { [[ $(mariadb-dump --help) == *"$1"* ]]; }
 
-# by_transaction: database and name of each table that is versioned by transaction id. mariadb-dump refuses to dump their history.
+# by_transaction: prints the database and name of each table that is versioned by transaction id. mariadb-dump refuses to dump
+# their history.
 by_transaction() { ask_beside "SELECT table_schema, table_name FROM information_schema.columns WHERE table_schema $OWN AND generation_expression = 'ROW START' AND data_type = 'bigint'"; }
 
-# dump: all databases, and who may use them; root of this member stays as it is.
+# dump: prints all user databases, accounts and grants as SQL. This member's root account stays unchanged.
 dump() {
   local names list database table quoted options=()
   list=$(ask_beside "SELECT schema_name FROM information_schema.schemata WHERE schema_name $OWN") && [ -n "$list" ] || return
   mapfile -t names <<<"$list"
-  # The second converts the end of time in a backup from before MariaDB 11.5.
+  # --update-history converts the end timestamp of current rows in a backup from before MariaDB 11.5.
   ! has_option --dump-history || options+=(--dump-history)
   ! has_option --update-history || options+=(--update-history)
   list=$(by_transaction) || return

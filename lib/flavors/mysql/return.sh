@@ -1,11 +1,12 @@
 # needs: ../node/node.sh ../node/kept.sh ../node/lookup.sh galera.sh history.sh
-# A member that has data, after a reboot or on a volume from its predecessor. It fetches missed writes from the others. When no member is healthy, each publishes in `ids/<address>` how
-# far its data goes, and once all have, the furthest one starts (Galera's documentation, "Restarting the Cluster"). The entry exists
-# only while its server does not run, so it is never out of date.
+# Restarts a member that has data, after a reboot or on its predecessor's volume. The member fetches missed writes from the
+# others. When no member is healthy, each publishes its write position in `ids/<address>`, and once all have, the most advanced
+# one starts (Galera's documentation, "Restarting the Cluster"). The entry exists only while its server is stopped, so it is never
+# stale.
 
 make_data() { [ -d "$Data/mysql" ] || mariadb-install-db --user=mysql --datadir="$Data" --auth-root-authentication-method=socket --skip-test-db --wsrep-on=OFF >/dev/null; }
 
-# take_disk: where there is one.
+# take_disk: puts the data folder on the persistent volume, if there is one. Fails while that volume is not mounted.
 take_disk() {
   has_disk "$Folder" || return
   locate
@@ -16,16 +17,16 @@ take_disk() {
   fi
   Data=$OnVolume Belongs=$Folder/galera.cluster
   [ -s "$Belongs" ] || set_aside "$Data" || return
-  # Another image may have another number for its user.
+  # The mysql user may have had another uid in the previous image.
   mkdir -p "$Data" && chown -R mysql: "$Data"
 }
 
-# last_write CLUSTER: the number of the last write in its data; fails when the data is incomplete, or of another cluster.
+# last_write CLUSTER: prints the seqno of this member's last write. Fails if the data is incomplete or belongs to another cluster.
 last_write() {
   local at
   grep -qs "^uuid: *${1:0:36}" "$Data/grastate.dat" || return
   at=$(sed -n 's/^seqno: *\([0-9]\+\)$/\1/p' "$Data/grastate.dat")
-  # After a crash only InnoDB knows.
+  # After a crash, only InnoDB has the position.
   [ -n "$at" ] || at=$(install -d -o mysql -g mysql /run/mysqld && galera_recovery 2>/dev/null | sed -n "s/.*=${1:0:36}:\([0-9]\+\).*/\1/p")
   [ -n "$at" ] && echo "$at"
 }
@@ -36,7 +37,7 @@ waits() {
   return 1
 }
 
-# is_furthest CLUSTER: all members have published their position, and none is ahead. The lowest address wins a tie.
+# is_furthest CLUSTER: succeeds if all members have published their position, and none is ahead. The lowest address wins a tie.
 is_furthest() {
   local peer told all='' at
   if [ -z "$Told" ]; then
@@ -51,8 +52,8 @@ is_furthest() {
   [ "$(LC_ALL=C sort -k 1,1nr -k 2 <<<"${all%$'\n'}" | head -n 1)" = "$Told $Address" ]
 }
 
-# knows_all: `Peers` is as old as this instance. A member that was added since may serve, or have newer data, and has an entry under
-# `ids`. Fails when it adds one to `Peers`.
+# knows_all: adds to `Peers` the members under `ids` that joined after this instance was launched, since they may be healthy or
+# have newer data. Fails if it adds any.
 knows_all() {
   local all peer code=0
   [ -n "${Rebooted:-}" ] || return 0
@@ -66,21 +67,21 @@ knows_all() {
   return "$code"
 }
 
-# pause: not even an upgrade of its package starts the server.
+# pause: stops the server, and keeps even a package upgrade from starting it.
 pause() {
   [ -n "$Started" ] || return 0
   rm -f "$Allowed"
   stop && Started=''
 }
 
-# is_back: one try. After a recovery the cluster has another name: this data may have writes that the survivor never saw.
+# is_back: tries once to rejoin. After a recovery the cluster has another name: this data may have writes that the survivor never saw.
 is_back() {
   local cluster synced=''
   ! is_synced || synced=yes
   cluster=$(lookup "$Path/cluster")
   case $? in
     0) ;;
-    # A group that was destroyed took its parameters along, and not its disks.
+    # Destroying a group deletes its parameters, but keeps its volumes.
     3) create_parameter "$Path/first" "$Id"; create_parameter "$Path/cluster" "$(cat "$Belongs")"; return 1 ;;
     *) say "cannot read $Path/cluster"; return 1 ;;
   esac

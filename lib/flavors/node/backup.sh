@@ -1,7 +1,7 @@
 # needs: node.sh bucket.sh
-# How every flavor saves what its cluster holds; needs bucket.sh. Settings: Path, Bucket, Name, Keep (`all` for all).
+# Backup functions for all flavors; needs bucket.sh. Settings: Path, Bucket, Name, Keep (a count, or `all`).
 
-# prune FOLDER KIND KEY: removes the oldest of this kind, so that Keep are left, and never the new one.
+# prune FOLDER KIND KEY: deletes the oldest backups of this kind, so that Keep remain. Never deletes KEY, the new backup.
 prune() {
   local all key
   [ "$Keep" != all ] || return 0
@@ -11,8 +11,9 @@ prune() {
   done
 }
 
-# back_up KIND SCRATCH MAKE: uploads the `file` that MAKE writes to the scratch folder. One at a time, and once for each Name: a
-# command may come twice. The kind begins with the cluster's id: where a new one was founded, the last of the old one stay.
+# back_up KIND SCRATCH MAKE: uploads the `file` that MAKE writes to the scratch folder. Runs under a lock and once per Name,
+# because a command may be delivered twice. KIND begins with the cluster's id, so a new cluster does not prune the old cluster's
+# backups.
 back_up() {
   local folder=${Path#/}/ key size code
   key=$folder$Name.$1

@@ -1,26 +1,26 @@
 # needs: node.sh fetch.sh
-# Files in a bucket of the node's own region, with its own role. `Bucket` names it; needs fetch.sh.
+# Accesses objects in `Bucket`, which is in the node's region, with the node's role; needs fetch.sh.
 
-# How much goes at once. S3 takes 10,000 parts, each of 5 MB or more but the last.
+# The part size of a multipart upload. S3 accepts 10,000 parts, each of at least 5 MB except the last.
 PartBytes=${PartBytes:-268435456}
 
-# s3 KEY-AND-QUERY CURL-ARGUMENT...: one request. A query has its names in order, and no `/` in it: so it is signed.
+# s3 KEY-AND-QUERY CURL-ARGUMENT...: sends one request. For a valid signature, the query must have sorted names and no literal `/`.
 s3() {
   [ -n "${Region:-}" ] || Region=$(metadata placement/region) || return
   [ -n "${Endpoint:-}" ] || Endpoint=${AWS_ENDPOINT_URL_S3:-https://s3.$Region.$(metadata services/domain)}
   signed "$Region" s3 --retry 5 -m 3600 -H 'X-Amz-Content-Sha256: UNSIGNED-PAYLOAD' "${@:2}" "$Endpoint/$Bucket/$1"
 }
 
-# header NAME: the last of that name among the headers on standard input.
+# header NAME: prints the value of the last header of that name on standard input.
 header() { tr -d '\r' | sed -n "s/^$1: *//Ip" | tail -n 1; }
 
-# bytes_of KEY: its size; fails when it is not there.
+# bytes_of KEY: prints the object's size; fails if the object does not exist.
 bytes_of() {
   local answer
   answer=$(s3 "$1" -I 2>/dev/null) && header content-length <<<"$answer"
 }
 
-# put KEY-AND-QUERY FILE: prints its ETag. S3 refuses what came as something else than it was sent.
+# put KEY-AND-QUERY FILE: uploads FILE and prints its ETag. Content-MD5 makes S3 reject a corrupted upload.
 put() {
   local sum answer
   sum=$(md5sum <"$2") || return
@@ -29,10 +29,10 @@ put() {
   answer=$(s3 "$1" -T "$2" -H "Content-MD5: $sum" -o /dev/null -D -) && header etag <<<"$answer"
 }
 
-# upload KEY FOLDER: standard input as one object, which is there whole or not at all. The folder has room for one part.
+# upload KEY FOLDER: stores standard input as one object, completely or not at all. FOLDER needs space for one part.
 upload() {
   local part=$2/part parts=$2/parts id='' number=1 tag whole=''
-  # `head` fails where the disk is full: then an empty part is not the end.
+  # `head` fails on a full disk, so an empty part is then not mistaken for the end of the input.
   while head -c "$PartBytes" >"$part"; do
     if [ ! -s "$part" ] && [ "$number" -gt 1 ]; then whole=yes; break; fi
     if [ "$number" = 1 ]; then
@@ -47,13 +47,13 @@ upload() {
   done
   [ -n "$id" ] || return 1
   echo '</CompleteMultipartUpload>' >>"$parts"
-  # It can fail with status 200.
+  # CompleteMultipartUpload can fail with status 200.
   [ -n "$whole" ] && s3 "$1?uploadId=$id" -H 'Content-Type: application/xml' --data-binary "@$parts" | grep -q '<CompleteMultipartUploadResult' && return
   s3 "$1?uploadId=$id" -X DELETE -o /dev/null
   return 1
 }
 
-# keys_under PREFIX: in their order.
+# keys_under PREFIX: prints the keys with this prefix, one per line, in lexicographic order.
 keys_under() {
   local after='' answer keys
   while :; do

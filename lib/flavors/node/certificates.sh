@@ -1,14 +1,15 @@
 # needs: node.sh
-# The certificates of this machine: its own, those that clients share, and the CA's. None where the cluster speaks in the clear.
+# This folder holds the node's certificate, the shared client certificate and the CA's. An unencrypted cluster has none of them.
 Tls=/var/lib/holdfast/tls
 
-# encryption STEP: this machine is at this step of `allowed`, `preferred` and `required`, or beyond.
+# encryption STEP: succeeds if this node has reached STEP. The steps are `allowed`, `preferred` and `required`, in this order.
 encryption() { [ -e "$Tls/$1" ]; }
 
-# lasts FILE DAYS: without the system's CAs, which take four times as long to read as all else.
+# lasts FILE DAYS: succeeds if the certificate is valid for DAYS more days. Skips the system's CAs, which take four times as long
+# to load as everything else.
 lasts() { SSL_CERT_FILE=/dev/null openssl x509 -in "$1" -noout -checkend "$(($2 * 86400))" >/dev/null 2>&1; }
 
-# tell_ends: which certificates end within 14 days, for the control plane.
+# tell_ends: reports to the control plane the certificates that expire within 14 days.
 tell_ends() {
   local file
   for file in "$Tls"/*.crt; do

@@ -1,7 +1,7 @@
 # needs: nothing
-# Mounts the volumes of this instance's logical ID, before its boot script runs. As a boothook it runs before `sysinit.target`, and so
-# must not wait for a unit to start. Settings: Disks, a word for each: the volume, the letter
-# of its device name, where it is mounted, and `new` when it may be formatted. Replaces: services that the boot script takes the place of.
+# Mounts the volumes of this instance's logical ID, before its boot script runs. As a boothook it runs before `sysinit.target`,
+# and so must not wait for a unit to start. Settings: Disks, one word per volume with its id, the letter of its device name, its
+# mount point, and `new` when it may be formatted. Replaces: services that the boot script supersedes.
 State=/var/lib/holdfast
 say() { echo "holdfast: $*" >&2; }
 
@@ -13,8 +13,8 @@ give_up() {
   exit 1
 }
 
-# device_of VOLUME LETTER: the disk with that serial number, which is the volume's id without its hyphen. Names and links say
-# nothing: they come in any order, and may be stale. Machines without NVMe have no serial numbers, and keep the letter.
+# device_of VOLUME LETTER: prints the device whose serial number is the volume's id without its hyphen. Device names and links are
+# unreliable: they come in any order, and may be stale. Instances without NVMe have no serial numbers, and keep the letter.
 device_of() {
   local name serial nvme=''
   while read -r name serial; do
@@ -24,16 +24,17 @@ device_of() {
   [ -z "$nvme" ] && [ -b "/dev/xvd$2" ] && echo "/dev/xvd$2"
 }
 
-# is_unwritten DEVICE: its first megabyte can be read, and is all zeros or does not compress. Blocks that were never written hold
-# either zeros or pseudorandom bytes (EBS User Guide, "Data security"); on an encrypted volume they are random.
+# is_unwritten DEVICE: succeeds if the first megabyte can be read, and is all zeros or does not compress. Blocks that were never
+# written hold either zeros or pseudorandom bytes (EBS User Guide, "Data security"); on an encrypted volume they are random.
 is_unwritten() {
   local size
   cmp -s -n 1048576 "$1" /dev/zero && return
   size=$(set -o pipefail; head -c 1048576 "$1" | gzip | wc -c) && [ "$size" -gt 1048576 ]
 }
 
-# is_blank DEVICE: unwritten, without a signature, and without the first backup superblock of ext4. An error is no answer. Random bytes
-# sometimes pass for an Atari partition table (bottlerocket-os/bottlerocket, issue 4855).
+# is_blank DEVICE: succeeds if the device is unwritten, and has neither a signature nor ext4's first backup superblock. A read
+# error does not count as blank. Random bytes sometimes pass for an Atari partition table (bottlerocket-os/bottlerocket, issue
+# 4855).
 is_blank() {
   local found
   is_unwritten "$1" || return
@@ -44,7 +45,7 @@ is_blank() {
 
 # User data runs after the image's services have started. One that uses a mount point would go on writing to the root disk once the volume
 # hides it, so it is stopped before the mount and started after it.
-# units_using FOLDER: the units, other than this script's own, with a process that has a file open in the folder, works in it, or has it
+# units_using FOLDER: prints the units, other than this script's own, with a process that has a file open in the folder, works in it, or has it
 # mounted somewhere else, as a container does.
 units_using() {
   local link process
@@ -61,7 +62,7 @@ units_using() {
 unit_of() { grep -sE '^0::|name=systemd' "/proc/$1/cgroup" | grep -oP -m 1 '/system\.slice/([^/]+\.slice/)*\K[^/]+\.(service|scope)'; }
 services() { systemctl list-units --type=service --state=active --plain --no-legend | cut -d ' ' -f 1; }
 
-# stop_units UNIT...: notes them in `Stopped`, with the services that systemd stops along with them.
+# stop_units UNIT...: stops the units and records them in `Stopped`, with the services that systemd stops along with them.
 stop_units() {
   local before
   [ "$#" != 0 ] || return 0
@@ -71,7 +72,7 @@ stop_units() {
   Stopped+=" $* $(grep -vxFf <(services) <<<"$before")"
 }
 
-# resume: a restart, since a socket or a timer may have started a service again before the mount.
+# resume: starts the stopped services. Uses `restart`, since a socket or a timer may have started a service again before the mount.
 resume() {
   local unit
   for unit in $(printf '%s\n' $Stopped | sort -u); do
@@ -152,7 +153,7 @@ for one in $Disks; do
 done
 sync
 
-# A volume grows in use; its file system follows. `report_disk` reads the failures.
+# A volume can be enlarged while in use, so a timer grows its file system. `report_disk` reads the failures.
 cat >"$State/grow" <<'GROW'
 #!/bin/bash
 while read -r path; do
@@ -167,7 +168,7 @@ GROW
 chmod 755 "$State/grow"
 "$State/grow" >/dev/null 2>&1
 if [ -d /run/systemd/system ]; then
-  # A shutdown may interrupt it. For a oneshot unit, SIGTERM is otherwise a failure (systemd.service, "SuccessExitStatus=").
+  # A shutdown may interrupt the unit. For a oneshot unit, SIGTERM is otherwise a failure (systemd.service, "SuccessExitStatus=").
   printf '[Service]\nType=oneshot\nExecStart=%s\nSuccessExitStatus=SIGTERM\nStandardOutput=null\nStandardError=null\n' "$State/grow" >/etc/systemd/system/holdfast-grow.service
   printf '[Timer]\nOnActiveSec=1min\nOnUnitActiveSec=1min\n[Install]\nWantedBy=timers.target\n' >/etc/systemd/system/holdfast-grow.timer
   systemctl daemon-reload

@@ -1,5 +1,5 @@
 # needs: node.sh
-# signed REGION SERVICE CURL-ARGUMENT...: one request, signed with the node's own role. Keys go through standard input.
+# signed REGION SERVICE CURL-ARGUMENT...: sends a request signed with the node's role. Keys go through standard input.
 signed() {
   local role keys region=$1 service=$2
   shift 2
@@ -11,8 +11,8 @@ header = "X-Amz-Security-Token: $(json_field Token <<<"$keys")"
 CONFIG
 }
 
-# fetch URL FILE: from https, or with the node's role from a bucket of its own region. S3 wants the token signed, which
-# curl does from 7.87 on.
+# fetch URL FILE: downloads from https, or with the node's role from S3 in its region. S3 needs the token signed, which curl does
+# from 7.87 on.
 fetch() {
   local region
   case $1 in

@@ -1,7 +1,8 @@
 # needs: node.sh
-# Of members whose data may lie on a volume that follows their place, and so outlives the machine.
+# Functions for members whose data may be on a volume that belongs to their logical ID, and so outlives the instance.
 
-# has_disk FOLDER: whether it does, as `Kept`. Fails while that volume is not mounted: nobody is to write below it.
+# has_disk FOLDER: sets `Kept` to the mount point of the folder's volume, if it has one. Fails while that volume is not mounted,
+# so that nothing writes to the root disk instead.
 has_disk() {
   local path
   Kept=''
@@ -11,7 +12,7 @@ has_disk() {
   [ -z "$Kept" ] || mountpoint -q "$Kept"
 }
 
-# set_aside FOLDER...: data that nobody goes on with is moved beside the new, and never deleted.
+# set_aside FOLDER...: renames obsolete data to FOLDER.old-<time>. The data is never deleted.
 set_aside() {
   local one to
   for one; do

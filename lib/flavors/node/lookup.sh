@@ -1,5 +1,5 @@
 # needs: node.sh
-# lookup NAME: a parameter's value; 3 when there is none, 1 when that cannot be said.
+# lookup NAME: prints a parameter. Returns 3 if it is missing, 1 on other errors.
 lookup() {
   local answer
   answer=$(ssm GetParameter "{\"Name\":\"$1\",\"WithDecryption\":true}") && { json_field Value <<<"$answer"; return 0; }

@@ -1,12 +1,12 @@
 # needs: nothing
-# What boot scripts and documents share. Needs bash and a curl that signs requests (7.75 or newer).
+# Shared by boot scripts and documents. Needs bash and a curl that signs requests (7.75 or newer).
 
 # The Systems Manager agent sets no HOME (aws/amazon-ssm-agent, issue 427).
 export HOME=${HOME:-/root}
 
 say() { echo "holdfast: $*" >&2; }
 
-# lacks WORDS: ends the boot script of a machine that can never serve. The documents that look say it by `lack`.
+# lacks WORDS: exits the boot script of a node that can never become healthy. Health check documents report the reason with `lack`.
 Lacks=/var/lib/holdfast/lacks
 lacks() {
   say "its image lacks $*"
@@ -15,7 +15,7 @@ lacks() {
 }
 lack() { cat "$Lacks" 2>/dev/null; }
 
-# curl_from VERSION: 7075 for 7.75.
+# curl_from VERSION: succeeds if curl is at least VERSION, written as 7075 for 7.75.
 curl_from() {
   local major minor
   IFS=' .' read -r _ major minor _ < <(curl --version)
@@ -23,33 +23,33 @@ curl_from() {
 }
 needs_curl() { curl_from 7075 || lacks 'curl 7.75 or newer, which signs requests: use Amazon Linux 2023, Ubuntu 24.04 or Debian 12'; }
 
-# metadata PATH CURL-ARGUMENT...: what the instance knows of itself (IMDSv2).
+# metadata PATH CURL-ARGUMENT...: prints a value from the instance metadata service (IMDSv2).
 metadata() {
   local token=${MetadataToken:-}
   [ -n "$token" ] || token=$(metadata_token) || return
   curl -sf -m 5 --retry 9 -H "X-aws-ec2-metadata-token: $token" "http://169.254.169.254/latest/meta-data/$1" "${@:2}"
 }
 
-# metadata_token: for several questions in a row, as `MetadataToken`.
+# metadata_token: prints an IMDSv2 token. Store it in `MetadataToken` to reuse it for several requests.
 metadata_token() {
   curl -sf -m 5 --retry 9 --retry-connrefused -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 600' http://169.254.169.254/latest/api/token
 }
 
-# json_field NAME: the first string of that name in the JSON on standard input.
+# json_field NAME: prints the first string of that name in the JSON on standard input.
 json_field() {
   local text
   IFS= read -r -d '' text
   ! field_of "$text" "$1" || printf '%s\n' "$Field"
 }
 
-# field_of JSON NAME: the same, as `Field`.
+# field_of JSON NAME: sets `Field` to the first string of that name in JSON.
 field_of() {
   Field=''
   [[ $1 =~ \"$2\"[[:space:]]*:[[:space:]]*\"([^\"]*)\" ]] && Field=${BASH_REMATCH[1]}
 }
 
-# ssm OPERATION JSON: a call of Systems Manager with the node's own role. Prints the answer; fails when it is an error. All
-# nodes of an account share 40 calls a second, and curl does not repeat what is refused for that.
+# ssm OPERATION JSON: calls Systems Manager with the node's role. Prints the response, and fails if it is an error. Retries
+# throttled calls, which curl does not: all nodes of an account share 40 calls a second.
 ssm() {
   local answer code try
   for try in 0 1 2 3; do
@@ -82,19 +82,19 @@ data = \""
   [ "$code" = 200 ]
 }
 
-# parameter NAME: its value, decrypted.
+# parameter NAME: prints the parameter's decrypted value.
 parameter() {
   local answer
   answer=$(ssm GetParameter "{\"Name\":\"$1\",\"WithDecryption\":true}") || return
   json_field Value <<<"$answer"
 }
 
-# put_parameter NAME VALUE [String]: else a SecureString, under `SecretsKey` if there is one.
+# put_parameter NAME VALUE [String]: creates or overwrites a parameter. The default is a SecureString, encrypted with `SecretsKey` if set.
 put_parameter() {
   ssm PutParameter "{\"Name\":\"$1\",\"Value\":\"$2\",\"Type\":\"${3:-SecureString${SecretsKey:+\",\"KeyId\":\"$SecretsKey}}\",\"Overwrite\":true}" >/dev/null
 }
 
-# create_parameter NAME VALUE [TYPE]: 0 when it was written by this call, 3 when it was there before, 1 on any other error.
+# create_parameter NAME VALUE [TYPE]: returns 0 if this call created the parameter, 3 if it already existed, 1 on any other error.
 create_parameter() {
   local answer
   answer=$(ssm PutParameter "{\"Name\":\"$1\",\"Value\":\"$2\",\"Type\":\"${3:-String}\",\"Overwrite\":false}") && return 0
@@ -103,7 +103,7 @@ create_parameter() {
   return 1
 }
 
-# parameters_under PATH: a line `name value` for each, decrypted.
+# parameters_under PATH: prints a line `name value` for each parameter under PATH, decrypted.
 parameters_under() {
   local answer next=''
   while :; do
@@ -119,7 +119,7 @@ parameters_under() {
 
 delete_parameter() { ssm DeleteParameter "{\"Name\":\"$1\"}" >/dev/null; }
 
-# retry SECONDS COMMAND...: until it succeeds, for so long; a second between two tries.
+# retry SECONDS COMMAND...: repeats COMMAND until it succeeds or SECONDS have passed, with a second between attempts.
 retry() {
   local until=$((SECONDS + $1))
   shift
@@ -129,7 +129,7 @@ retry() {
   done
 }
 
-# Away from EC2, the instance plugin's file replaces the functions that need the metadata service.
+# Outside EC2, the instance plugin's file replaces the functions that need the metadata service.
 if [ -e /etc/holdfast/node.sh ]; then
   # shellcheck source=/dev/null
   . /etc/holdfast/node.sh

@@ -1,15 +1,15 @@
 # needs: node.sh certificates.sh certify.sh lookup.sh
-# At which step of encryption a member is, and that its certificates stay valid; needs certify.sh. `ids/encryption` has the step of the
-# member that booted last, and is written before `cluster`: a cluster without it speaks in the clear.
+# Sets a member's encryption step and renews its certificates; needs certify.sh. `ids/encryption` holds the step of the member
+# that booted last, and is written before `cluster`: a cluster without it is unencrypted.
 
-# secure: once for each machine, before its server starts.
+# secure: sets the encryption step once per instance. Call it before the server starts.
 secure() {
   [ ! -e "$Tls/ready" ] || return 0
   install -d -m 755 "${Tls%/*}" "$Tls" && privately take_step && touch "$Tls/ready"
 }
 
-# take_step: to Encryption, if the others understand that. Else the control plane knows less than the cluster, as after the loss of its
-# table, and this member does as the others do.
+# take_step: moves to the step Encryption if that is adjacent to the cluster's step. Otherwise the control plane is out of date,
+# as after the loss of its table, and this member uses the cluster's step.
 take_step() {
   local steps='none allowed preferred required' last=none told step one
   lookup "$Path/cluster" >/dev/null
@@ -23,7 +23,8 @@ take_step() {
   for one in ${steps%"$step"*} "$step"; do touch "$Tls/$one"; done
 }
 
-# renew_for_ever: twice a day; each ten minutes while it fails. The flavor's `take_renewed SECONDS`, told the time, has its server use what is new.
+# renew_for_ever: checks the certificates twice a day, and every ten minutes after a failure. The flavor's `take_renewed SECONDS`
+# gets the Unix time, and makes its server load renewed certificates.
 renew_for_ever() {
   local next=0
   until [ -e "$Tls/ready" ]; do sleep 1; done
@@ -37,7 +38,7 @@ renew_for_ever() {
   done
 }
 
-# keep_renewing SETTING...: for as long as the machine lives. `take_renewed` needs these settings.
+# keep_renewing SETTING...: runs `renew_for_ever` for the life of the instance, with the settings that `take_renewed` needs.
 keep_renewing() {
   local program=/usr/local/lib/holdfast/certificates
   mkdir -p "${program%/*}"

@@ -1,6 +1,6 @@
 # needs: ../node/node.sh ../node/lookup.sh engine.sh swarm.sh
-# A node of a swarm. Needs `Path`, `Role`, `Group`, `Labels` (a JSON list), and `Heartbeat` and `Pool` (or nothing).
-# The first manager founds the swarm; the others wait for it and join. Done once: a removed node does not rejoin.
+# Boots a swarm node. Needs `Path`, `Role`, `Group`, `Labels` (a JSON list), `Heartbeat` and `Pool` (both may be empty). The first
+# manager founds the swarm; the others wait and join. Runs once: a removed node does not rejoin.
 
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
@@ -27,11 +27,11 @@ save_log() {
   cp -aT "$Root/swarm" "$to" && say "has copied the old swarm's data to $to"
 }
 
-# leave: deletes what this node has of its swarm, so never for want of an answer.
+# leave: deletes this node's swarm state. Fails if the engine does not answer.
 leave() { case $(state) in inactive) ;; '') return 1 ;; *) save_log && timeout 60 docker swarm leave --force ;; esac; }
 
-# is_in CLUSTER: a manager is as soon as it has the swarm's log. Its engine answers nothing for a while when the quorum is lost, and then that
-# log may be the last one.
+# is_in CLUSTER: a manager is a member once it has the Raft log. After a quorum loss its engine hangs for a while, and that log
+# may be the last copy.
 is_in() { [ "$(own_swarm 2>/dev/null)" = "$1" ] && { compgen -G "$Root/swarm/raft/wal-v3-encrypted/*.wal" >/dev/null || [ "$(state)" = active ]; }; }
 
 announce() { retry 120 put_parameter "$Path/managers/$Id" "$Address"; }
@@ -49,7 +49,7 @@ address_pool() {
   echo "10.$second.0.0/16"
 }
 
-# found: `cluster` last, since the others wait for it. If another manager was faster, this swarm is abandoned.
+# found: writes `cluster` last, since the others wait for it. If another manager was faster, this swarm is abandoned.
 found() {
   local pool=$Pool
   if [ "$(state)" != active ]; then
@@ -63,7 +63,7 @@ found() {
   [ "$(lookup "$Path/cluster")" = "$(own_swarm)" ]
 }
 
-# request ADDRESS TOKEN: over the engine's socket, so that no list of processes shows the token.
+# request ADDRESS TOKEN: joins over the engine's socket, so that `ps` never shows the token.
 request() {
   local answer
   answer=$(curl -sS -m 30 --unix-socket /var/run/docker.sock -w '%{http_code}' -H 'Content-Type: application/json' --data-binary @- http://docker/swarm/join 2>&1 <<REQUEST
@@ -73,7 +73,7 @@ REQUEST
   [ "${answer: -3}" = 200 ] || say "cannot join through $1: $(tr -d '\n' <<<"$answer" | sed 's/SWMTKN[-0-9a-z]*/token/g')" 2>&1 | tee /run/holdfast-swarm.refusal >&2
 }
 
-# join CLUSTER: through any manager. What was joined has to be that cluster; tokens may be rotated between two tries.
+# join CLUSTER: joins through any manager, and verifies the swarm's id. Tokens may rotate between attempts.
 join() {
   local token address
   ! is_in "$1" || return 0
@@ -105,7 +105,7 @@ enter() {
   return 1
 }
 
-# forget_tries: removes the nodes that earlier attempts of this instance to join have left in the list.
+# forget_tries: removes the nodes left by this instance's earlier attempts to join.
 forget_tries() {
   local own node
   own=$(engine info --format '{{.Swarm.NodeID}}')
@@ -117,7 +117,7 @@ forget_tries() {
   done
 }
 
-# manage: announced first, since only then can it report a lost quorum.
+# manage: announces the manager first, since only then can it report a lost quorum.
 manage() {
   announce && retry 60 engine node ls >/dev/null || return
   forget_tries

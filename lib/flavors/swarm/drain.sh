@@ -7,7 +7,7 @@ TASKS_SECONDS=150
 
 refuse() { say "$*"; exit "$QUORUM_REFUSED"; }
 
-# keeps_quorum NODE: whether the managers can decide without it; else `Why` not.
+# keeps_quorum NODE: succeeds if the managers keep their quorum without NODE; otherwise `Why` has the reason.
 keeps_quorum() {
   local list rest left all
   list=$(nodes) || { Why="the list of nodes cannot be read"; return 1; }
@@ -18,7 +18,7 @@ keeps_quorum() {
   [ $((left * 2)) -gt "$all" ]
 }
 
-# has_left NODE: no task runs there any more, or the node is dead.
+# has_left NODE: succeeds if no task runs on the node any more, or the node is down.
 has_left() {
   local states
   case $(engine node inspect "$1" --format '{{.Status.State}}') in
@@ -30,7 +30,7 @@ has_left() {
   ! grep -qE '^(New|Pending|Assigned|Accepted|Preparing|Ready|Starting|Running)' <<<"$states"
 }
 
-# retire NODE AVAILABILITY STANDING
+# retire NODE AVAILABILITY STANDING: drains and removes the node. STANDING is a manager's reachability, or `-` for a worker.
 retire() {
   [ "$1" != "$(engine info --format '{{.Swarm.NodeID}}')" ] || cannot_say "a node cannot drain itself"
   [ "$3" = - ] || keeps_quorum "$1" || refuse "$Why"

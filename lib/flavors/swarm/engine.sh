@@ -1,7 +1,6 @@
 # needs: ../node/node.sh swarm.sh
-# The Docker engine with our labels. Needs `Labels`, a JSON list of `key=value`.
+# Installs and starts Docker. Needs `Labels`, a JSON list of `key=value`.
 
-# install PACKAGE...
 install() {
   say "installs $*"
   if command -v apt-get >/dev/null; then
@@ -13,7 +12,7 @@ install() {
   fi
 }
 
-# label_engine LABELS: puts them into the daemon's file beside what is there. Prints `changed` when it did.
+# label_engine LABELS: merges the labels into daemon.json. Prints `changed` if the file changed.
 label_engine() {
   mkdir -p /etc/docker
   python3 - "$1" <<'PYTHON'
@@ -43,7 +42,7 @@ stop_engine() {
 # lacks_apparmor: where the kernel has AppArmor on, Docker starts no container without the parser. docker.io only recommends it.
 lacks_apparmor() { grep -qs Y /sys/module/apparmor/parameters/enabled && ! command -v apparmor_parser >/dev/null; }
 
-# start_engine LABELS: with these labels; with systemd or, where there is none, by hand.
+# start_engine LABELS: starts Docker with these labels, under systemd if there is one.
 start_engine() {
   local changed
   command -v python3 >/dev/null || install python3

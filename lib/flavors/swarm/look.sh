@@ -1,9 +1,9 @@
 # needs: ../node/node.sh ../node/data-folder.sh ../node/server-error.sh speak.sh
-# swarm-look: the swarm's own list of nodes, from a manager that has a leader. Prints
+# swarm-look: lists the swarm's nodes, from a manager that has a leader. Prints
 #   cluster <swarm id>
 #   node <node id> <instance id or -> <manager|worker> <ready|down|unknown|disconnected> <active|pause|drain> <leader|reachable|unreachable|->
 #   end <number of lines before>
-# CANNOT_SAY: no manager of the cluster, or a leader is being elected; `cluster none` when none is founded yet.
+# CANNOT_SAY: this node is not a manager of the cluster, or a leader is being elected; `cluster none` when none is founded yet.
 # QUORUM_LOST: there is no leader, and most managers cannot be reached.
 
 folder=$(json_field data-root 2>/dev/null </etc/docker/daemon.json)

@@ -4,8 +4,9 @@
 
 others() { nodes | awk -v id="$Id" '$3 != id && ($7 == "leader" || $7 == "reachable")' | wc -l; }
 
-# force_new_cluster: through the engine's API. Docker 26's client sends an empty list of address pools, and the manager then allocates from
-# 10.0.0.0/8: it reads the swarm's own pool only when the request has no list (swarmkit, manager/manager.go, becomeLeader).
+# force_new_cluster: calls the engine's API directly. Docker 26's client sends an empty list of address pools, and the manager
+# then allocates from 10.0.0.0/8: it reads the swarm's own pool only when the request has no list (swarmkit, manager/manager.go,
+# becomeLeader).
 force_new_cluster() {
   curl -fsS -m 60 -o /dev/null --unix-socket /var/run/docker.sock -H 'Content-Type: application/json' http://docker/swarm/init \
     -d "{\"ListenAddr\":\"0.0.0.0:2377\",\"AdvertiseAddr\":\"$Address\",\"ForceNewCluster\":true}"
@@ -14,7 +15,7 @@ force_new_cluster() {
 { Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || cannot_say "the metadata service does not answer"
 Swarm=$(lookup "$Path/cluster") || cannot_say "cannot read the cluster's parameters"
 [ "$(Moment=30 own_swarm)" = "$Swarm" ] || cannot_say "belongs to another swarm"
-# Longer than an election takes.
+# An election takes less than these 30 seconds.
 if retry 30 engine node ls >/dev/null 2>&1; then
   [ "$(others)" = 0 ] || { say "the swarm has a leader: nothing to recover"; exit 1; }
 else

@@ -1,5 +1,5 @@
 # needs: ../node/node.sh speak.sh swarm.sh
-# swarm-rotate: new join tokens. The old ones are worth nothing at once; who joins meanwhile reads them again.
+# swarm-rotate: replaces the join tokens. The old ones become invalid immediately; a node that is joining reads the tokens again.
 
 speak
 for role in manager worker; do

@@ -7,7 +7,7 @@ QUORUM_LOST=67
 
 cannot_say() { say "$(lack || echo "$*")"; exit "$CANNOT_SAY"; }
 
-# without_leader: an election ends by itself while most managers can be reached; else too few are left.
+# without_leader: exits with CANNOT_SAY while most managers are reachable, since the election will finish; otherwise with QUORUM_LOST.
 without_leader() {
   local managers reached
   read -ra managers < <(engine info --format '{{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}')
@@ -18,7 +18,7 @@ without_leader() {
   exit "$QUORUM_LOST"
 }
 
-# value_of NAME: of one parameter among several.
+# value_of NAME: prints one parameter's value from the GetParameters response on standard input.
 value_of() { tr -d '\n' | sed 's/} *, *{/}\n{/g' | grep "\"Name\" *: *\"$1\"" | json_field Value; }
 
 # speak: sets `Swarm` to the cluster's id. Exits when this node is not one of its managers: a swarm that was left
@@ -41,7 +41,7 @@ speak() {
   esac
 }
 
-# nodes: a line for each, as `swarm-look` prints it.
+# nodes: prints one line per node, in the format of `swarm-look`.
 nodes() {
   local ids
   ids=$(engine node ls -q) || return
@@ -51,10 +51,10 @@ nodes() {
   [ "${PIPESTATUS[0]}" = 0 ]
 }
 
-# manages NODE: it is a voting manager, whatever role it is changing to.
+# manages NODE: succeeds if the node is a voting manager, whatever role it is changing to.
 manages() { [ "$(engine node inspect "$1" --format '{{with .ManagerStatus}}yes{{end}}')" = yes ]; }
 
-# remove NODE: out of the list, dead or alive; one that manages is made a worker first.
+# remove NODE: removes the node from the swarm, running or not. A manager is demoted first.
 remove() { retry 90 is_removed "$1" 2>/dev/null; }
 is_removed() {
   local ids
@@ -63,7 +63,7 @@ is_removed() {
   ids=$(engine node ls -q) && ! grep -qx "$1" <<<"$ids"
 }
 
-# forget INSTANCE: deletes its entry, so that no node contacts it any more.
+# forget INSTANCE: deletes the manager's parameter, so that no node contacts it any more.
 forget() {
   lookup "$Path/managers/$1" >/dev/null
   [ $? = 3 ] || delete_parameter "$Path/managers/$1"

@@ -1,20 +1,20 @@
 # needs: ../node/node.sh
-# What a swarm's boot script and documents share. Needs `Path`, where the cluster's nodes tell each other of themselves.
+# Shared by the boot script and the documents. Needs `Path`, the prefix of the cluster's parameters.
 
-# engine ARGUMENTS...: the engine's client, never longer than a moment.
+# engine ARGUMENTS...: runs docker for at most `Moment` seconds.
 engine() { timeout "${Moment:-10}" docker "$@"; }
 
-# own_swarm: the id of the swarm that this node has a certificate of. It needs no quorum, and works on workers.
+# own_swarm: prints the swarm id in this node's certificate. Needs no quorum, and works on workers.
 own_swarm() {
   local root=${Root:-}
   [ -n "$root" ] || root=$(engine info --format '{{.DockerRootDir}}') || return
   sed '1d;/END/,$d' "$root/swarm/certificates/swarm-node.crt" | base64 -d | LC_ALL=C grep -ao '[0-9a-z]\{25\}' | head -n 1
 }
 
-# answers ADDRESS PORT: whether something listens there.
+# answers ADDRESS PORT: succeeds if the port accepts a connection.
 answers() { timeout "${3:-3}" bash -c "</dev/tcp/$1/$2" 2>/dev/null; }
 
-# share_tokens: what nodes join with, for those that may read it.
+# share_tokens: publishes the join tokens for the roles that may read them.
 share_tokens() {
   local role token
   for role in manager worker; do

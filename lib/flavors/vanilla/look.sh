@@ -2,7 +2,7 @@
 # Prints the result of the user's health check on this node:
 #   check <passes|fails|waits> <failures in a row> [reason]
 #   end 1
-# `waits`: it has never passed since the boot. As with a load balancer, several failures make it fail, and they count only if
+# `waits`: the check has never passed since the boot. As with a load balancer, several failures make it fail, and they count only if
 # they are `Interval` seconds apart, however often the check runs.
 # The Systems Manager agent sets no HOME (aws/amazon-ssm-agent, issue 427).
 export HOME=${HOME:-/root}

@@ -1,6 +1,6 @@
 # needs: nothing
-# Runs the user's stop command. Exit 68: it was killed at its deadline, and the end goes on.
-# The Systems Manager agent sets no HOME (aws/amazon-ssm-agent, issue 427).
+# Runs the user's stop command. Exit 68: it was killed at its deadline, and the termination continues. The Systems Manager agent
+# sets no HOME (aws/amazon-ssm-agent, issue 427).
 export HOME=${HOME:-/root}
 say() { echo "holdfast: $*" >&2; }
 text=$(

@@ -1,12 +1,12 @@
 # needs: ../node/node.sh member.sh supervise.sh
-# An ensemble of this server alone. It has a new id, so a server that returns with a disk of the previous ensemble is not a member.
+# Starts a single-server ensemble. The ensemble has a new id, so a server that returns with a disk of the previous ensemble is not a member.
 
-# know_self: the `data`, `id` and `address` of this server.
+# know_self: sets the `data`, `id` and `address` of this server.
 know_self() { data=$(sed -n 's/^dataDir=//p' "$Home/zoo.cfg") && id=$(cat "$Home/myid") && address=$(metadata local-ipv4); }
 
 alone() { [ "$(servers 127.0.0.1)" = "$id $address participant" ]; }
 
-# start_alone EPOCH: with a configuration that is newer than any of this epoch. The server is stopped.
+# start_alone EPOCH: starts the server with a configuration newer than any of this epoch. The server must be stopped.
 start_alone() {
   local file
   file=$Home/zoo.cfg.dynamic.$(printf '%x' $((($1 << 32) + 0xffffffff)))

@@ -1,13 +1,13 @@
 # needs: ../node/node.sh ../node/backup.sh member.sh nodes.sh
 # Saves the newest complete snapshot of this server and the log from there on: ZooKeeper rebuilds all data from these.
 
-# whole FILE: ZooKeeper's own test for a complete snapshot.
+# whole FILE: applies ZooKeeper's own test for a complete snapshot.
 whole() { [ "$(tail -c 5 "$1" | od -An -tx1 | tr -d ' \n')" = 000000012f ]; }
 
-# begins FILE: the number of the first change in it, or of the last before a snapshot.
+# begins FILE: prints the zxid in the file's name: the first change in a log, or the last change before a snapshot.
 begins() { echo $((16#${1##*.})); }
 
-# needed: the names of these files.
+# needed: prints the names of the snapshot and the logs to back up.
 needed() {
   local file snapshot='' from=0
   for file in "$data"/version-2/snapshot.*; do
@@ -25,10 +25,10 @@ needed() {
   done
 }
 
-# pack FOLDER: the log goes on being written meanwhile; ZooKeeper leaves out an end that is cut off.
+# pack FOLDER: archives the files to FOLDER/file. The server keeps writing its log meanwhile; ZooKeeper ignores a truncated last entry.
 pack() {
   local files
-  # By then it has all that its leader had.
+  # After `sync`, this server has every write that its leader had.
   printf '%s\n' 'sync /' quit | timeout 30 java -Xmx64m -XX:TieredStopAtLevel=1 -cp "$(classpath)" org.apache.zookeeper.ZooKeeperMain -server 127.0.0.1:2181 >/dev/null 2>&1
   sleep 1
   files=$(needed) || { say 'has no complete snapshot'; return 1; }

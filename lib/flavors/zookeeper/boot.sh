@@ -1,13 +1,13 @@
 # needs: ../node/node.sh ../node/secure.sh encrypt.sh install.sh member.sh return.sh supervise.sh
-# Founds the ensemble or joins it. A server with no data never votes before it has all: it joins as one that is listed
-# nowhere, and is added when it has caught up.
+# Founds the ensemble or joins it. A new server never votes before it has all data: it starts as an unlisted observer, and is
+# added once it has caught up.
 
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
 umask 022
 
-# claim: takes a permanent server id for this address: its position among the addresses, or an unused one. Not before the
-# founder is known: members that come back with their disks have theirs.
+# claim: takes a permanent server id for this address: its position among the addresses, or an unused one. Call it only once the
+# founder is known, because members that return with their volumes keep their ids.
 claim() {
   local claims name value place highest taken=''
   place=$(tr ' ' '\n' <<<"$Addresses" | grep -nx "$Address" | cut -d: -f1)
@@ -26,7 +26,7 @@ claim() {
   Server=$place
 }
 
-# write_files: all but zoo.cfg; the configuration's lines are on standard input.
+# write_files: writes the server's files, with zoo.cfg staged as zoo.cfg.new. Reads the dynamic configuration from standard input.
 write_files() {
   local token digest
   token=$(parameter "$Path/manager-token") && [ -n "$token" ] || return
@@ -77,7 +77,7 @@ UNIT
 
 own_entry() { entry "$Server" "$Address" "$1"; }
 
-# found: alone, once for each ensemble. Its id is written first: by that all others know that it is not theirs to found.
+# found: sets up a new single-server ensemble. Its id is published before the server starts, so that no other server founds one.
 found() {
   is_founder || create_parameter "$Path/first" "$Instance" || [ "$(parameter "$Path/first")" = "$Instance" ] || return
   [ -n "$Server" ] || claim || return
@@ -93,7 +93,7 @@ found() {
   say "founds the ensemble as server $Server"
 }
 
-# is_founder: it was this machine that wrote the ensemble's id.
+# is_founder: succeeds if this instance wrote the ensemble's id.
 is_founder() { [ -e "$Home/cluster" ] && [ "$(parameter "$Path/cluster")" = "$(cat "$Home/cluster")" ]; }
 
 # peer: prints a healthy server, the leader if it can be found.
@@ -108,7 +108,7 @@ peer() {
   [ -n "$any" ] && echo "$any"
 }
 
-# prepare_join: an entry that a dead predecessor left, with our id or address, goes first: with it we would vote with no data.
+# prepare_join: first removes a dead predecessor's entry with this server's id or address, which would let this server vote without data.
 prepare_join() {
   local peer list mine
   peer=$(peer) && list=$(entries "$peer") && [ -n "$list" ] || return
@@ -121,7 +121,7 @@ prepare_join() {
   { echo "$list"; own_entry observer; } | write_files
 }
 
-# adopt: the ensemble that runs at Join becomes the group's. Its id is written last: by then the ids of its servers are reserved.
+# adopt: records the ensemble at Join as the group's. Writes the ensemble's id last, after the ids of its servers are reserved.
 adopt() {
   local peer list
   peer=$(peer) && list=$(entries "$peer") || hindered "none of $Join answers to srvr and conf" || return
@@ -133,7 +133,7 @@ adopt() {
   create_parameter "$Path/cluster" "$(openssl rand -hex 8)"
 }
 
-# hindered WHY: for `zookeeper-look`.
+# hindered WHY: records why this server cannot join, for `zookeeper-look`, and fails.
 hindered() {
   echo "does not join: $*" >"$Lacks"
   return 1
@@ -148,13 +148,13 @@ prepare() {
   esac
 }
 
-# enlisted: this server is healthy and a voting member.
+# enlisted: succeeds if this server is a healthy voter; otherwise tries to add it as one.
 enlisted() {
   local peer
   serves 127.0.0.1 || return
   servers 127.0.0.1 | grep -qx "$Server $Address participant" && return
   peer=$(peer) || return
-  # Written by the drain of an instance that is to be terminated before it has joined.
+  # A drain writes this parameter if the instance is to be terminated before it has joined.
   known "$Path/ids/$Instance"
   case $? in
     0) say 'was drained, so it does not join'; exit 1 ;;
@@ -163,7 +163,7 @@ enlisted() {
   return 1
 }
 
-# is_current: the others have the line that it has of itself, which another step of encryption changes.
+# is_current: succeeds if the ensemble has this server's current entry, which depends on the encryption step; otherwise updates the entry.
 is_current() {
   local peer
   peer=$(peer) || { [ "$(servers 127.0.0.1)" = "$Server $Address participant" ]; return; }

@@ -1,6 +1,6 @@
 # needs: ../node/node.sh member.sh remove.sh
-# Takes the server at Address out of the configuration: on another member, and only while a majority of those left serves,
-# and of the Members that the ensemble is to have: a second one does not go before the first was replaced.
+# Removes the server at Address from the configuration; runs on another member. The healthy servers that remain must be a majority
+# of both the remaining voters and the declared Members, so a second server is not removed before the first is replaced.
 if ! is_member; then
   known "$Path/cluster"
   [ $? != 3 ] || { say 'no ensemble was founded yet'; exit 0; }

@@ -1,10 +1,11 @@
 # needs: ../node/certificates.sh member.sh supervise.sh
-# An encrypted ensemble. The steps are those of ZooKeeper's Administrator's Guide, "Upgrading existing non-TLS cluster with no downtime".
-# Servers take only certificates that name the address that a connection comes from, so a client's opens port 2281 alone.
-# That check needs `fips-mode=false`: since 3.9.0 the default is true, which turns it off (the same guide, "fips-mode").
+# Configures TLS for an ensemble. The steps follow ZooKeeper's Administrator's Guide, "Upgrading existing non-TLS cluster with no
+# downtime". Servers accept only certificates that name the connection's source address, so a client's certificate is valid on
+# port 2281 alone. That check needs `fips-mode=false`: since 3.9.0 the default is true, which turns it off (the same guide,
+# "fips-mode").
 Owner=zookeeper
 
-# encryption_lines: of zoo.cfg.
+# encryption_lines: prints the TLS settings of zoo.cfg.
 encryption_lines() {
   encryption allowed || return 0
   printf '%s\n' serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory secureClientPort=2281 fips-mode=false \
@@ -13,13 +14,14 @@ encryption_lines() {
   encryption required || echo portUnification=true
 }
 
-# serve_own: from its next start on, the server shows the certificate of today.
+# serve_own: installs the current certificate, which the server presents from its next start.
 serve_own() {
   encryption allowed || return 0
   cat "$Tls/own.key" "$Tls/own.crt" | install -m 600 -o "$Owner" /dev/stdin "$Tls/served.pem" && cp "$Tls/own.crt" "$Tls/served.crt"
 }
 
-# is_turn SECONDS: to be away at this time of the clock, while all serve. Each has 90 seconds to begin, and 150 more to come back.
+# is_turn SECONDS: succeeds if this server may restart at this Unix time, and all voters are healthy. Each server has 90 seconds
+# to begin its restart, and 150 more to return.
 is_turn() {
   local list address
   list=$(servers 127.0.0.1 | awk '$3 == "participant" { print $2 }' | sort)
@@ -28,7 +30,8 @@ is_turn() {
   for address in $list; do serves "$address" || return; done
 }
 
-# take_renewed SECONDS: ZooKeeper 3.8.0 reads the certificate for clients only when it starts. What supervises it starts it again.
+# take_renewed SECONDS: ZooKeeper 3.8.0 reads the certificate for clients only when it starts. So this stops the server, and its
+# supervisor restarts it.
 take_renewed() {
   ! cmp -s "$Tls/own.crt" "$Tls/served.crt" && is_turn "$1" && serve_own && kill "$(server_pid)"
 }

@@ -1,5 +1,5 @@
 # needs: ../node/node.sh ../node/fetch.sh member.sh
-# Puts ZooKeeper 3.5 or newer and Java on the machine, unless they are on its image.
+# Installs ZooKeeper 3.5 or newer and Java, unless the image has them.
 
 unpack_archive() {
   local file=/opt/zookeeper.tar.gz

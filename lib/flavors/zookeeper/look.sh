@@ -1,11 +1,11 @@
 # needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/server-error.sh member.sh
-# Says, line by line:
-#   mode <leader|follower|observer|none|down>   none: says that it serves no requests; down: does not answer at all
+# Prints, line by line:
+#   mode <leader|follower|observer|none|down>   none: the server reports that it serves no requests; down: does not answer at all
 #   self <own id>
 #   server <id> <address> <participant|observer> <leader|follower|observer|none>   for each server of the configuration
-#     that it has from its leader, and how that one serves when it is asked from here; none: not, or no answer
+#     received from the leader, with the mode that it reports to this node; none: it serves no requests, or does not answer
 #   end <number of lines before this one>
-# Exit code 66: not set up as a member of this ensemble.
+# Exit code 66: this node is not set up as a member of this ensemble.
 # A server that does not serve adds `holdfast: data <voter|learner|none>` on standard error. It reports no zxid then (`StatCommand`).
 report_disk "$(sed -n 's/^dataDir=//p' "$Home/zoo.cfg" 2>/dev/null)"
 is_member || { say 'data none'; say "$(lack || echo 'not set up as a member of this ensemble yet')"; exit 66; }

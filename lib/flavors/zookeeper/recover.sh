@@ -1,6 +1,6 @@
 # needs: ../node/node.sh alone.sh member.sh supervise.sh
-# Creates an ensemble of this server alone, from its data. The new configuration is newer than any that the
-# lost ones may have had in this epoch: a server that comes back follows it.
+# Creates an ensemble of this server alone, from its data. The new configuration is newer than any that the lost servers may have
+# had in this epoch: a server that comes back follows it.
 is_member || { say 'not set up as a member of this ensemble'; exit 66; }
 know_self || exit 1
 if ! alone; then

@@ -1,8 +1,8 @@
 # needs: ../node/node.sh member.sh
-# How the server at ADDRESS leaves the configuration, THROUGH another one.
+# Functions that remove the server at ADDRESS from the configuration, through the server at THROUGH.
 refuse() { say "$*"; exit 65; }
 
-# read_list ADDRESS THROUGH: sets `list` and the `leaving` one's id in it, if it has one.
+# read_list ADDRESS THROUGH: sets `list` to the servers, and `leaving` to the id of ADDRESS if it is listed.
 read_list() {
   list=$(servers "$2")
   [ -n "$list" ] || refuse 'is not serving requests, so its quorum is unknown'
@@ -17,7 +17,8 @@ keep_out() {
   read_list "$2" "$3"
 }
 
-# take_out ADDRESS THROUGH LEAST: by the list that was read, if a majority of the remaining voters is healthy, and no fewer than LEAST.
+# take_out ADDRESS THROUGH LEAST: removes the server that `read_list` found, if a majority of the remaining voters is healthy, and
+# no fewer than LEAST.
 take_out() {
   local voters voter serving=0 majority
   [ -n "$leaving" ] || { say "$1 is not in the configuration"; return 0; }

@@ -17,7 +17,7 @@ for other in $(servers 127.0.0.1 | awk -v id="$id" '$1 != id { print $1 }'); do
   retry 60 removed 127.0.0.1 "$other" || refuse "cannot remove server $other"
 done
 
-# Newer than any configuration that the backup has.
+# The new configuration must be newer than any in the backup.
 epoch=0
 for file in "$folder"/version-2/*; do
   one=$((16#${file##*.} >> 32))

@@ -1,8 +1,8 @@
 # needs: ../node/node.sh ../node/kept.sh member.sh
-# A server whose disk outlives its machine: what makes it a member lies beside its data, and $Home leads there. `cluster` has the id of
-# the ensemble that it belongs to, and `instance` the machine that has joined with it.
+# Functions for a server whose volume outlives its instance. Its membership files are beside its data, and $Home links to them.
+# `cluster` holds the id of its ensemble, and `instance` the instance that joined with the volume.
 
-# keep_home: sets `Kept`; goes on as the member that the disk is of, or makes room for a new one.
+# keep_home: sets `Kept`. Resumes as the member that owns the volume, or moves the old data aside for a new member.
 keep_home() {
   has_disk "$DataDir" || { say "the disk of $DataDir is not mounted"; return 1; }
   [ -n "$Kept" ] || return 0
@@ -16,12 +16,12 @@ keep_home() {
     fi
     set_aside "$DataDir/member" && mkdir "$DataDir/member" || return
   fi
-  # Without a configuration, no data is of this member.
+  # Data without a configuration does not belong to this member.
   [ -e "$Home/zoo.cfg" ] || set_aside "$DataDir/version-2"
 }
 
-# is_decided: as `Back`, whether this is still the member that it was: its ensemble is the same, and lists it. When nobody serves, the
-# quorum may wait for it.
+# is_decided: sets `Back` if the volume's member is still valid: its ensemble is the same, and lists it. If no server is healthy,
+# the member counts as listed, because the quorum may depend on it.
 is_decided() {
   local peer list ensemble
   Back=''
@@ -43,7 +43,7 @@ is_decided() {
   Back=yes
 }
 
-# reserve_ids: of the servers in the configuration on standard input.
+# reserve_ids: reserves the ids of the servers in the configuration on standard input.
 reserve_ids() {
   local id address
   while read -r id address _; do
@@ -51,15 +51,15 @@ reserve_ids() {
   done < <(fields)
 }
 
-# tell_again: a group that was destroyed took its parameters along, and not its disks. One of the members writes them, the ensemble's id
-# last: by then nobody can take the id of another server.
+# tell_again: recreates the parameters of a destroyed group, whose volumes were kept. One member writes them, the ensemble's id
+# last, so that no new server can claim an existing server's id.
 tell_again() {
   create_parameter "$Path/first" "$Instance" || [ "$(parameter "$Path/first")" = "$Instance" ] || return
   reserve_ids <"$(own_file)" || return
   put_parameter "$Path/manager-token" "$(openssl rand -hex 24)" && create_parameter "$Path/cluster" "$(cat "$Home/cluster")"
 }
 
-# renew_files: all that is of this machine, and of the document of today.
+# renew_files: rewrites the files that depend on this instance or on the current spec.
 renew_files() {
   local file
   file=$(own_file)
@@ -69,7 +69,7 @@ renew_files() {
   chown -R zookeeper: "$DataDir" && mv "$Home/zoo.cfg.new" "$Home/zoo.cfg"
 }
 
-# remember: that it has joined, for whoever gets the disk.
+# remember: records on the volume that this server has joined, for the next instance that mounts it.
 remember() {
   [ -n "$Kept" ] || return 0
   parameter "$Path/cluster" >"$Home/cluster" && [ -s "$Home/cluster" ] && echo "$Instance" >"$Home/instance"

@@ -1,6 +1,6 @@
 # needs: ../node/node.sh member.sh supervise.sh
-# Stops the server that runs here: it stays in the configuration, and its disk comes back with another machine. Only while a majority of
-# all is healthy without it, and no fewer than Least; 0: no minimum.
+# Stops the local server. It stays in the configuration, and a replacement instance gets its volume. Refuses unless the other
+# healthy voters are a majority of all voters, and at least Least. A Least of 0 skips the check.
 refuse() { say "$*"; exit 65; }
 is_member || { say 'not set up as a member of this ensemble'; exit 0; }
 id=$(cat "$Home/myid")
