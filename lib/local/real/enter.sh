@@ -1,5 +1,5 @@
-# enter.sh PID DISK SCRIPT: runs a script that lies inside of an instance, in its cgroups, namespaces and environment. Like the
-# Systems Manager agent, it works in /usr/bin and sets no HOME (aws/amazon-ssm-agent, issue 427).
+# enter.sh PID DISK SCRIPT: runs a script stored inside an instance, in its cgroups, namespaces and environment. Like the Systems
+# Manager agent, it works in /usr/bin and sets no HOME (aws/amazon-ssm-agent, issue 427).
 set -euo pipefail
 pid=$1 disk=$2 script=$3
 while IFS= read -r group; do

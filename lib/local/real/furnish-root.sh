@@ -55,7 +55,7 @@ printf '#!/bin/sh\ncat /run/holdfast/disks 2>/dev/null\n' >usr/local/bin/lsblk
 chmod 755 usr/local/bin/lsblk
 while read -r name serial device; do bash "${0%/*}/plug-disk.sh" . "$name" "$serial" "$device"; done <"$disk/volumes"
 
-# enter_root: leaves the host's files behind, and prints the process id that the host knows this process by.
+# enter_root: unmounts the host's root, and prints this process's id on the host.
 enter_root() {
   pivot_root . .old
   cd /

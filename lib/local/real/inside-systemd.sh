@@ -10,7 +10,7 @@ mkdir -p "$disk"/{upper,work,root}
 rm -rf "$disk/work/work/incompat"
 mount -t overlay overlay -o "lowerdir=$(cat "$disk/image"),upperdir=$disk/upper,workdir=$disk/work,volatile" "$disk/root"
 cd "$disk/root"
-# These hold overlays, which cannot lie on an overlay.
+# These folders hold overlays, which cannot be stacked on another overlay.
 for path in docker containerd kubelet; do
   mkdir -p "$disk/data/$path" "var/lib/$path"
   mount --bind "$disk/data/$path" "var/lib/$path"
@@ -35,7 +35,7 @@ CONFIG
 
 units=run/systemd/system
 mkdir -p "$units"/{sysinit,multi-user,final}.target.wants run/systemd/{system.conf.d,journald.conf.d,system-generators}
-# Units that would change the host's kernel, or only cost time.
+# These units would change the host's kernel, or only cost time.
 masked=(
   systemd-{sysctl,modules-load,binfmt,pstore,remount-fs,logind,sysusers,journal-catalog-update,journal-flush,update-utmp,update-utmp-runlevel}.service
   {ldconfig,console-getty,e2scrub_reap}.service getty.target proc-sys-fs-binfmt_misc.automount
@@ -48,7 +48,7 @@ for unit in "${masked[@]}"; do ln -s /dev/null "$units/$unit"; done
 printf '[Manager]\nDefaultEnvironment=%s\n' "$(sed "/^PATH=/d; s/'//g; s/.*/\"&\"/" "$disk/environment" | tr '\n' ' ')" >run/systemd/system.conf.d/guest.conf
 printf '[Journal]\nStorage=volatile\nReadKMsg=no\nRuntimeMaxUse=16M\n' >run/systemd/journald.conf.d/guest.conf
 
-# unit NAME TARGET: its text is on standard input.
+# unit NAME TARGET: installs the service on standard input, wanted by TARGET.
 unit() {
   cat >"$units/$1.service"
   ln -s "../$1.service" "$units/$2.target.wants/"

@@ -1,9 +1,9 @@
-# inside.sh DISK HOSTNAME: makes an instance's root over the host's own and becomes its process 1, which runs the user data.
+# inside.sh DISK HOSTNAME: mounts an instance's root as an overlay of the host's and becomes its process 1, which runs the user data.
 set -euo pipefail
 disk=$1 host=$2
 read -r pid _ </proc/self/stat
 
-# Of the host, an instance sees what packages install, and what it wrote itself.
+# An instance sees only the host's package folders and its own writes.
 mkdir -p "$disk"/{upper/{etc,usr,var},work,root,data}
 hide() { [ -e "$disk/upper$1" ] || mknod "$disk/upper$1" c 0 0; }
 for path in /* /.[!.]*; do
@@ -15,7 +15,7 @@ done
 mount -t overlay overlay -o "lowerdir=/,upperdir=$disk/upper,workdir=$disk/work" "$disk/root"
 cd "$disk/root"
 mkdir -p proc sys dev run tmp root home opt mnt srv usr/local/{bin,sbin,lib,share} var/log var/tmp var/spool var/mail var/cache/apt/archives/partial
-# Every boot is a first one.
+# Every boot runs the user data, like a first boot.
 rm -rf var/lib/cloud/instance
 mkdir -p var/lib/cloud/instance/scripts
 chmod 700 root
@@ -26,7 +26,7 @@ find /var/log -mindepth 1 -maxdepth 1 -type d -printf '%m %U %G %p\n' | while re
   install -d -m "$mode" -o "$user" -g "$group" ".$path"
 done
 
-# Where software keeps its state: empty, owned as its package left it, on the disk itself (an overlay lies on no overlay).
+# State folders start empty, with the owner that their package set. They are bind mounts, because overlays cannot be stacked.
 for path in docker containerd etcd zookeeper mysql kubelet amazon; do
   mkdir -p "$disk/data/$path" "var/lib/$path"
   if [ -d "/var/lib/$path" ]; then
@@ -52,5 +52,5 @@ START
 
 enter_root
 exec </dev/null >/var/log/console.log 2>&1
-# What it makes immutable nobody could remove with its disk.
+# Drop CAP_LINUX_IMMUTABLE: an immutable file would prevent the deletion of the instance's disk.
 exec setpriv --bounding-set -linux_immutable env -i bash /run/holdfast/with-environment tini -- bash /run/holdfast/start

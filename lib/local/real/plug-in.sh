@@ -1,4 +1,4 @@
-# plug-in.sh NAME LINK ADDRESS/BITS NETWORK…: an instance's network: one link to the bridge, no default route.
+# plug-in.sh NAME LINK ADDRESS/BITS NETWORK…: creates an instance's network: one link to the bridge, no default route.
 set -euo pipefail
 name=$1 link=$2 address=$3
 shift 3

@@ -1,4 +1,4 @@
-# power-on.sh NAME DISK HOSTNAME INSIDE.SH: the instance's own cgroups and namespaces, then inside.sh as its process 1.
+# power-on.sh NAME DISK HOSTNAME INSIDE.SH: enters the instance's cgroups and namespaces, then runs inside.sh as its process 1.
 set -euo pipefail
 name=$1 disk=$2 host=$3 inside=$4
 while IFS= read -r group; do echo 0 >"$group/cgroup.procs"; done <"$disk/cgroups"

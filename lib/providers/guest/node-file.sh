@@ -21,7 +21,7 @@ ssm_once() (
   call=$(mktemp -d "${calls%/*}/call.XXXXXXXX") || exit
   trap 'rm -rf "$call"' EXIT
   printf %s "$2" >"$call/request" && mkfifo "$call/status" && exec 3<>"$call/status" || exit
-  # Not `1<>`, which `declare -f` prints without its 1.
+  # Avoid `1<>`, which `declare -f` prints without its 1.
   echo "${call##*.} $1" 4<>"$calls" >&4
   read -r -t 30 status <&3 || exit 1
   cat "$call/answer"
