@@ -45,7 +45,7 @@ export const buildEntry = (source: string, outdir: string, urlOf?: UrlOf) =>
     // Users bundle the kit again, as CommonJS by default, where `import.meta` is empty. It has no dependency that needs `require`.
     banner: { js: source.startsWith('lib/plugin/') ? '' : REQUIRE },
     mainFields: ['module', 'main'],
-    // What is imported late stays in files of its own, so that a command does not load the local cloud.
+    // Dynamic imports stay in separate files, so that a command does not load the local cloud.
     splitting: true,
     chunkNames: '[name]-[hash]',
     plugins: [inlineShell, asInCheckout(ROOT, urlOf), slimBundle, onlySdkInside],

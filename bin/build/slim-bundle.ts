@@ -1,4 +1,4 @@
-/** What esbuild cannot see for itself: parts of packages that no lambda uses. Halves a bundle and its cold import. */
+/** Removes parts of packages that no lambda uses and esbuild cannot detect. Halves a bundle and its cold import. */
 import { readFileSync } from 'node:fs';
 import type { Plugin } from 'esbuild';
 

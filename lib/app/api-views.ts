@@ -3,7 +3,7 @@ import type { HookName } from '../core/member/hooks.js';
 import type { AsideAs } from '../core/member/set-aside.js';
 import type { LineTag } from '../core/state/status-line.js';
 
-/** What the API shows of groups, instances, rollouts and events: in PascalCase like the config. */
+/** The API's views of groups, instances, rollouts and events, in PascalCase like the config. */
 
 export interface Committed {
   readonly ID: string;
@@ -64,9 +64,9 @@ export interface StateView {
   readonly Cause?: string;
   /** Worst first; empty when the group needs no person. */
   readonly Problems: readonly ProblemView[];
-  /** What a person should know, and need not act on; absent if there is nothing. */
+  /** Notices that need no action; absent if there are none. */
   readonly Notices?: readonly ProblemView[];
-  /** What a progressing group waits for, where `Cause` does not say. */
+  /** The condition that a progressing group waits for, where `Cause` does not say. */
   readonly WaitsFor?: string;
   /** Since when the group has not been converged. */
   readonly Since?: string;
@@ -270,7 +270,7 @@ export interface GroupView {
   readonly DivergentSince?: string;
   /** How the group differs from its spec, and why. */
   readonly Reasons: readonly string[];
-  /** What each of `Reasons` is about, and the volumes that it names. Absent before 0.4.0, and without reasons. */
+  /** The kind of each entry of `Reasons`, and the volumes that it names. Absent before 0.4.0, and without reasons. */
   readonly ReasonKinds?: readonly { readonly Kind: LineTag['kind']; readonly Volumes?: readonly string[] }[];
   /** No sweep has observed the fleet since then, so this view may be stale. */
   readonly NotObservedSince?: string;

@@ -18,7 +18,7 @@ export interface AttentionItem extends ProblemView {
   readonly Until?: string;
 }
 
-/** What needs a person in one control plane: freezes and evacuations first, then the problems of its groups, worst first. */
+/** Lists a control plane's items that need an operator: freezes and evacuations first, then the problems of its groups, worst first. */
 export const attentionOf = (
   groups: readonly GroupLine[],
   evacuations: readonly EvacuationView[] = [],

@@ -39,7 +39,7 @@ export interface GroupSummary {
   readonly unobserved?: true;
   /** Its squares by zone; absent until they are loaded, and while they are out of date. */
   readonly picture?: readonly ZonePicture[];
-  /** What its revision launches; absent until it is loaded. A control plane of an earlier release reports only the number. */
+  /** The images and types that its revision launches; absent until it is loaded. A control plane of an earlier release reports only the number. */
   readonly launches?: {
     readonly revision: number;
     readonly images: readonly string[];
@@ -269,7 +269,7 @@ export interface RolloutView {
   /** The control plane has a revision to roll back to. */
   readonly canRollBack: boolean;
   readonly steps: readonly RolloutStep[];
-  /** What differs between its two revisions; absent if the older one is no longer stored. */
+  /** The differences between its two revisions; absent if the older one is no longer stored. */
   readonly changes?: SpecChanges;
   /** Waits at a checkpoint: `resume` approves. */
   readonly approvable: boolean;
@@ -338,7 +338,7 @@ export interface RevisionView {
   readonly untried?: boolean;
   /** Why a rollout of this revision's config failed. */
   readonly failure?: string;
-  /** What differs from the previous revision; absent for the oldest one that is stored. */
+  /** The differences from the previous revision; absent for the oldest one that is stored. */
   readonly changes?: SpecChanges;
   /** The newest rollout to this revision. */
   readonly rollout?: {

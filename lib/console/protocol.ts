@@ -38,7 +38,7 @@ export type Message =
       /** The list is complete, so the page drops every group that is not in `changed`. */
       readonly all: boolean;
     }
-  /** What `holdfast status` shows, whenever it changes. */
+  /** The items that `holdfast status` shows, sent whenever they change. */
   | { readonly kind: 'attention'; readonly items: readonly AttentionItem[] }
   /** The stream's group, whenever it changes. */
   | { readonly kind: 'group'; readonly group: GroupDetail }

@@ -1,5 +1,5 @@
 /**
- * What is deployed and what triggers it, said once: the CDK app builds it on AWS, the local cloud on a laptop.
+ * The functions and their triggers, declared once: the CDK app builds them on AWS, the local cloud on a laptop.
  * Event patterns are EventBridge's own, without the parts that only a deployment knows (the bucket's name).
  */
 
@@ -171,7 +171,7 @@ export const configTrigger = (bucket: string): Trigger => ({
 export const EXECUTION_DUE = 'rollout.execution-due';
 
 /**
- * What starts executions. `reconcile` cannot do it itself: the machine refers to `reconcile`, and two resources of a
+ * Returns the trigger that starts executions. `reconcile` cannot do it itself: the machine refers to `reconcile`, and two resources of a
  * template cannot refer to each other.
  */
 export const executionTrigger = (stack: string): Trigger => ({

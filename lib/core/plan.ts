@@ -115,7 +115,7 @@ export interface Plan {
   readonly volumes?: readonly VolumeAction[];
   readonly counts: Counts;
   readonly members: MemberCounts;
-  /** What needs a person, apart from the undone actions and the rollout. */
+  /** The problems that need an operator, apart from the skipped actions and the rollout. */
   readonly problems: readonly Problem[];
   /** Members are moving out of an evacuated zone. */
   readonly evacuating?: true;
@@ -134,7 +134,7 @@ export interface Plan {
   readonly lookAgainAt: Instant;
   /** The differences from the spec, as lines for the status. */
   readonly reasons: readonly string[];
-  /** What each of `reasons` is about. */
+  /** The tag of each entry of `reasons`. */
   readonly reasonTags: readonly LineTag[];
   /** The updated rollout. It differs from the stored one when this plan has changed it. */
   readonly rollout?: Rollout;
@@ -158,6 +158,6 @@ export interface Plan {
   readonly rollBack?: { readonly reason: string };
   /** Image names are to be resolved again. */
   readonly refreshes?: true;
-  /** What the state machine of the rollout does next. */
+  /** The next step of the rollout's state machine. */
   readonly pace?: Pace;
 }

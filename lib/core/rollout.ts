@@ -20,7 +20,7 @@ export interface Bounds {
   readonly atMost: number;
 }
 
-/** What went wrong, and on which instance. It holds no boot output, which can contain secrets. */
+/** The reason for a failure, and the affected instance. It holds no boot output, which can contain secrets. */
 export interface FailureCause {
   readonly why: string;
   readonly instance?: InstanceId;
@@ -87,7 +87,7 @@ export interface Rollout {
   readonly boot?: Bounds;
   /** When an instance was last replaced, or the phase last changed. */
   readonly progressedAt: Instant;
-  /** What the rollout waits for, for display, and until when. */
+  /** The condition that the rollout waits for, for display, and until when. */
   readonly waitsFor: string;
   readonly until?: Instant;
   /** Executions of the state machine started so far; a task called with an older number is handed over. */
@@ -98,7 +98,7 @@ export interface Rollout {
   readonly beatBy: Instant;
 }
 
-/** What the state machine does next. `check`: run health checks on the new instances; `end`: the rollout is over or held. */
+/** The state machine's next step. `check`: run health checks on the new instances; `end`: the rollout is over or held. */
 export interface Pace {
   readonly next: 'wait' | 'check' | 'end';
   /** Whole seconds until the next step or the first check, at least 0. */

@@ -3,7 +3,7 @@ import type { GroupId } from '../../core/base/ids.js';
 import type { GroupRecord, WatchState } from '../../core/group/group-record.js';
 
 /**
- * What the specs of a commit were derived from. A `document` replaces whatever is in force. Specs that were derived from a
+ * The source of a commit's specs. A `document` replaces whatever is in force. Specs that were derived from a
  * stored revision are written only while the group still has that revision and watch state: later they would undo a commit,
  * an unwatch or a destroy.
  */

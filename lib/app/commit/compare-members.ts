@@ -18,7 +18,7 @@ export interface Compared {
   readonly adopts: boolean;
   /** Members plus pending launches. */
   readonly filled: Filled;
-  /** What `filled` will be once a pass has processed the last commit. */
+  /** The value of `filled` once a pass has processed the last commit. */
   readonly expected: Filled;
 }
 

@@ -14,7 +14,7 @@ import type { Origin } from './origin.js';
 import { runChecks } from './run-checks.js';
 import { requireOwnAdoption, requireOwnRevision } from './team-limits.js';
 
-/** What a commit of one group would do; nothing has been written. */
+/** The planned effect of a commit on one group; nothing has been written. */
 export interface Proposal {
   readonly parsed: ParsedSpec;
   /** The `Size` that the user's document declares, if the commit has one. */

@@ -20,7 +20,7 @@ export const uploadedFile = ({ signers }: Pick<Runtime, 'signers'>, upload: Uplo
 
 interface SignatureCheck {
   readonly origin: Pick<Origin, 'admission' | 'rejected'>;
-  /** What is missing before the file may be committed. */
+  /** The requirement that the file must still meet before it may be committed. */
   readonly lack?: string;
   /** A valid signature is present but was made for something else, so the file is refused instead of waiting. */
   readonly misused: boolean;

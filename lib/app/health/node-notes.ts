@@ -38,7 +38,7 @@ export const diskFaultIn = (notes: string, { volumes }: Pick<Revision, 'volumes'
 
 const DATA = /^holdfast: data ([a-z]{1,10})(?: ([a-z]{1,10}=(\d{1,15})(?: .{1,60})?))?$/gm;
 
-/** What each node last said about its copy of the cluster's data. */
+/** Parses each node's last report on its copy of the cluster's data. */
 export const memberDataIn = (notes: NodeNotes): ReadonlyMap<InstanceId, MemberData> =>
   new Map(
     [...notes].flatMap(([id, lines]): [InstanceId, MemberData][] => {

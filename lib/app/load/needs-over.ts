@@ -9,7 +9,7 @@ import type { LoadRuntime } from '../runtime.js';
 import { cpuQuery } from './read-cpu.js';
 import { readPoints } from './read-metrics.js';
 
-/** What SQS counts; a worker is needed for each (SQS Developer Guide, "Available CloudWatch metrics"). */
+/** SQS's message counts; each message needs a worker (SQS Developer Guide, "Available CloudWatch metrics"). */
 const MESSAGES = [
   'ApproximateNumberOfMessagesVisible',
   'ApproximateNumberOfMessagesNotVisible',

@@ -114,7 +114,7 @@ interface Moment {
   readonly served: readonly number[];
 }
 
-/** What the control plane would read of a source at the start of a minute. */
+/** Returns the reading that the control plane would get from a source at the start of a minute. */
 const readingOf = (source: TrackedLoad, load: Points, { minute, behind, served }: Moment): Reading => {
   if ('queue' in source) return { total: load[minute - 1] };
   const first = minute - Math.max(behind, 'cpu' in source ? CPU_MINUTES : POINTS_ASKED);

@@ -76,7 +76,7 @@ export const finish = async (
   };
 };
 
-/** What EC2 will list next: the last listing, adjusted for this pass's launches and terminations. */
+/** Predicts EC2's next listing: the last listing, adjusted for this pass's launches and terminations. */
 const shownAfter = ({ listed, records }: PassState): readonly Pick<InstanceRecord, 'id' | 'state'>[] => {
   const known = new Map(records.map((record) => [record.id, record]));
   const here = records.filter(

@@ -29,7 +29,7 @@ import { diskStatus } from './cluster/disk-faults.js';
 import type { PassState } from './pass-state.js';
 import { volumesHeld } from './volumes/look-at-volumes.js';
 
-/** What the last pass found, for `group ls`, the sweep and the fleet's metrics. */
+/** Summarizes the findings of the pass, for `group ls`, the sweep and the fleet's metrics. */
 export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupStatus => {
   const { declared, instances, healthy, upToDate } = plan.counts;
   const before = state.group.status;
@@ -117,7 +117,7 @@ const scalingStatus = (
   };
 };
 
-/** What the sweep's forecasts continue from, with the members as this pass leaves them. */
+/** Returns the state that the sweep's forecasts continue from, with the members as this pass leaves them. */
 const learnedStatus = ({ group, revision, records, learned }: PassState, now: Instant): ForecastMemory => {
   const { scaling } = revision.spec;
   if (learned === undefined || scaling === undefined || group.watch !== 'watched') return {};

@@ -33,7 +33,7 @@ export interface PassState {
   records: readonly InstanceRecord[];
   foreign: readonly InstanceId[];
   duplicates?: Observation['duplicates'];
-  /** What EC2 listed with our tags, members or not. */
+  /** The instances that EC2 listed with our tags, members or not. */
   listed: readonly Pick<InstanceDescription, 'id' | 'state'>[];
   /** States of the alarms that the rollout watches. */
   alarms: Observation['alarms'];
@@ -66,7 +66,7 @@ export interface PassState {
   throttledBy?: string;
   /** Spot prices, read once a plan launches Spot instances. */
   prices?: Observation['prices'];
-  /** What EC2 showed of the group's volumes, and what this pass has done to them; absent where it has none. */
+  /** The group's volumes as EC2 described them, with this pass's changes; absent if the group has none. */
   volumes?: readonly VolumeDescription[];
   /** Volumes that this pass has tried to attach or to change. */
   volumesTried?: ReadonlySet<VolumeId>;
@@ -84,7 +84,7 @@ export interface PassState {
 export const rollingOf = ({ group }: Pick<PassState, 'group'>): Rollout | undefined =>
   isRolling(group.rollout) ? group.rollout : undefined;
 
-/** What a plan has learned about launches. A back-off that is over is removed. */
+/** Returns a plan's findings about launches as a change to the group. A back-off that is over is removed. */
 export const launchEvidenceOf = (
   { group }: Pick<PassState, 'group'>,
   { backoff, fallbackBackoff, warmBackoff, noRoom, triedImages }: Plan,

@@ -35,7 +35,7 @@ export interface Pass {
   readonly outcome: PassOutcome;
   /** The group as the pass last wrote it; absent when the pass did not finish. */
   readonly group?: GroupRecord;
-  /** What the rollout's state machine does next. */
+  /** The next step of the rollout's state machine. */
   readonly pace?: Pace;
   /** Image aliases are due to be resolved again, which can lead to a commit. */
   readonly refreshes?: true;

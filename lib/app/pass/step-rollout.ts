@@ -10,7 +10,7 @@ export interface RolloutStepResult extends Step {
   readonly rollout: RolloutId;
 }
 
-/** What the state machine does next. `hand-over`: another execution goes on, so this one ends. */
+/** The state machine's next step. `hand-over`: another execution continues, so this one ends. */
 export interface StepAnswer {
   readonly next: 'wait' | 'check' | 'hand-over' | 'end';
   readonly seconds: number;

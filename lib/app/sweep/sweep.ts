@@ -114,7 +114,7 @@ const stalledCommits = async ({ store }: Pick<Runtime, 'store'>, now: Instant): 
     first !== undefined && until <= now ? [{ group: first.id, commit: id }] : [],
   );
 
-/** What this sweep observed; `impaired` and `targets` only when health checks were due. */
+/** This sweep's observations; `impaired` and `targets` are set only when health checks were due. */
 interface Seen {
   /** By group; absent when EC2 did not answer. */
   readonly shown?: ReadonlyMap<string, readonly InstanceDescription[]>;

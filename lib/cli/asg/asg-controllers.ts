@@ -10,7 +10,7 @@ interface Controller {
   readonly policies?: readonly string[];
   /** Its hooks with names so general that they do not identify it. */
   readonly otherHooks?: readonly string[];
-  /** What stops working in a Holdfast group. */
+  /** The feature that stops working in a Holdfast group. */
   readonly loss: string;
 }
 

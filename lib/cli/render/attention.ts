@@ -53,7 +53,7 @@ export interface Progress extends Pick<StateView, 'Name' | 'Cause' | 'WaitsFor' 
   readonly Group: string;
 }
 
-/** What each progressing group waits for, longest first. Groups that wait for the same thing share their lines. */
+/** Renders the condition that each progressing group waits for, longest first. Groups that wait for the same thing share their lines. */
 export function progressText(groups: readonly Progress[], { stacks, width }: Context): string {
   const nameOf = ({ Stack, Group }: Progress) => (stacks.length > 1 ? `${Stack}/${Group}` : Group);
   const sorted = groups.toSorted((a, b) => (a.Since ?? 'now').localeCompare(b.Since ?? 'now'));

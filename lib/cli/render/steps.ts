@@ -3,7 +3,7 @@ import { oneLine } from './terminal-text.js';
 import { timeText } from './time.js';
 import { hanging } from './wrap.js';
 
-/** What a step does, as a phrase that can stand alone. */
+/** Describes a step as a phrase that can stand alone. */
 export const stepText = ({ Kind, Does, Until }: StepView): string =>
   Kind === 'wait' ? `wait${Until === undefined ? '' : ` until ${timeText(Until)} UTC`}: ${Does}` : Does;
 

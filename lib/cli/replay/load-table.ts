@@ -11,7 +11,7 @@ import { requireOneSeries, skippedColumns } from './other-columns.js';
 export interface LoadColumn {
   /** Such as `column 2 "requests"`. */
   readonly name: string;
-  /** What the file says of its values: a sum over each period, another statistic of CloudWatch, or the result of a PromQL query. */
+  /** The kind of value, according to the file: a sum over each period, another statistic of CloudWatch, or the result of a PromQL query. */
   readonly kind?: 'sum' | 'statistic' | 'promql';
 }
 

@@ -19,7 +19,7 @@ export type Owned =
   | 'metric';
 
 /**
- * What the value of a key can do. `boot code` decides what runs on an instance from its launch on. A `node command` is sent
+ * The effect that a key's value can have. `boot code` decides what runs on an instance from its launch on. A `node command` is sent
  * to instances that run already, and runs there as root.
  */
 export type KeyKind = 'boot code' | 'node command' | Owned | 'setting';

@@ -4,7 +4,7 @@ import type { Instant } from '../base/ids.js';
 export interface Signature {
   /** The key's fingerprint, as `ssh-keygen -l` prints it. */
   readonly key: string;
-  /** What the control plane calls its owner. */
+  /** The name of the key's owner in the control plane. */
   readonly name: string;
   /** When, as the signature itself says. */
   readonly at: Instant;

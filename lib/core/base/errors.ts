@@ -8,7 +8,7 @@ export class HoldfastError extends Error {
   }
 }
 
-/** What the user gave is wrong; all mistakes at once. */
+/** The user's input is invalid; `issues` lists all mistakes at once. */
 export class InvalidInputError extends HoldfastError {
   readonly issues: readonly Issue[];
   constructor(issues: readonly Issue[], message = issues[0]?.message ?? 'invalid input') {
@@ -78,7 +78,7 @@ export class AddressInUseError extends HoldfastError {
   }
 }
 
-/** What a refusal says about a launch. */
+/** The details of a refused launch. */
 export interface Refusal {
   /** The part of the request that was refused; absent when the error does not say. */
   readonly subject?: 'image' | 'subnet' | 'type' | 'key-pair' | 'profile' | 'security-group' | 'template';

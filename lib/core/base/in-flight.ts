@@ -20,7 +20,7 @@ export async function inFlight<Item>(
   if (failures.length > 0) throw failures[0];
 }
 
-/** What `work` makes of every item, in their order, with at most `limit` under way at once; rejects as `inFlight` does. */
+/** Maps the items through `work`, keeping their order, with at most `limit` calls at once; rejects as `inFlight` does. */
 export async function mapInFlight<Item, Result>(
   limit: number,
   items: readonly Item[],

@@ -12,7 +12,7 @@ export type JsonObject = { readonly [key: string]: Json | undefined };
 export const isJsonObject = (value: Json | undefined): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** What a document says: a key whose value is null is not set, as for Go. Items of lists stay, null or not. */
+/** Removes keys whose value is null, which count as unset, as in Go. Items of lists stay, null or not. */
 export const withoutNulls = (value: Json): Json => {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (!isJsonObject(value)) return value;

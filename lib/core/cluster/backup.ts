@@ -25,7 +25,7 @@ export interface GoodBackup {
   readonly instance: InstanceId;
 }
 
-/** What is known of a group's backups. Written by the lease holder alone. */
+/** The state of a group's backups. Written by the lease holder alone. */
 export interface BackupRecord {
   /** Since when backups have been configured. */
   readonly since: Instant;

@@ -3,7 +3,7 @@ import type { Instant } from '../base/ids.js';
 /** Worst first. */
 export const DISK_STATES = ['read-only', 'full', 'stalled', 'nearly-full', 'not-grown'] as const;
 
-/** What is wrong with the file system of a member's data folder, by the member's own report. */
+/** A fault in the file system of a member's data folder, by the member's own report. */
 export interface DiskFault {
   readonly state: (typeof DISK_STATES)[number];
   readonly mount: string;
@@ -19,6 +19,6 @@ export interface DiskFault {
 export const isFullVolume = (fault: DiskFault | undefined): boolean =>
   fault?.state === 'full' && fault.volume !== undefined;
 
-/** What the sweep compares to notice a change. */
+/** Returns the text that the sweep compares to notice a change. */
 export const diskDigest = (fault: DiskFault): string =>
   fault.growthError === undefined ? fault.state : `${fault.state}, not grown`;

@@ -4,7 +4,7 @@ import type { ClusterView } from './cluster.js';
 /** Members also report a missing quorum during an election, which takes a few seconds. */
 const ELECTION_MS = 30_000;
 
-/** What successive health checks have shown of a cluster's quorum. */
+/** The history of a cluster's quorum over successive health checks. */
 export interface QuorumHistory {
   /** When members first reported no quorum, with no good read since. */
   readonly noQuorumSince?: Instant;

@@ -3,7 +3,7 @@ import type { InstanceId } from '../base/ids.js';
 /** `learner`: the member was still copying the data, and never voted. `none`: it has no usable data of this cluster. */
 export const DATA_ROLES = ['voter', 'learner', 'none'] as const;
 
-/** What a member without a quorum reports about its copy of the data. */
+/** A member's report on its copy of the data, given while it has no quorum. */
 export interface MemberData {
   readonly role: (typeof DATA_ROLES)[number];
   /** Higher is newer. `text` is in the software's terms, such as `seqno=31`. Absent where the software gives no position. */

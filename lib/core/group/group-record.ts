@@ -234,7 +234,7 @@ export interface GroupRecord extends UnwatchMemory {
   readonly tried?: string;
   /** Numbers of the revisions in `history` that never had one, newest first. */
   readonly untried?: readonly number[];
-  /** What the names in its specs resolved to while the group was converged, newest first; absent if there are none. */
+  /** The values that the specs' aliases resolved to while the group was converged, newest first; absent if there are none. */
   readonly served?: readonly Served[];
   /** Absent if the spec has no `Backup`. */
   readonly backup?: BackupRecord;

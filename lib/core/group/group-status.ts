@@ -9,7 +9,7 @@ import type { OtherCounts } from '../state/member-counts.js';
 import type { Problem } from '../state/problem.js';
 import type { LineTag } from '../state/status-line.js';
 
-/** What the last pass found. The stored attribute is flat, and the index that lists the groups includes it. */
+/** The findings of the last pass. The stored attribute is flat, and the index that lists the groups includes it. */
 export interface GroupStatus
   extends QuorumHistory,
     StatusCounts,
@@ -38,9 +38,9 @@ interface StatusCounts {
 
 /** The group's problems and progress. `groupState` interprets them for every view. */
 export interface StatusReport {
-  /** What the planner found to need a person, one of each name; absent if nothing does. */
+  /** The planner's problems that need an operator, one per name; absent if there are none. */
   readonly problems?: readonly Problem[];
-  /** What a person should know, and need not act on. */
+  /** Notices for the operator that need no action. */
   readonly notices?: readonly Problem[];
   /** Problems that have not lasted long enough to be reported. */
   readonly pending?: readonly Problem[];
@@ -49,7 +49,7 @@ export interface StatusReport {
   /** Why the group is divergent, if no problem of its own says so. */
   readonly divergenceCause?: Cause;
   readonly unconvergedSince?: Instant;
-  /** What the running rollout waits for. */
+  /** The condition that the running rollout waits for. */
   readonly waitsFor?: string;
   /** The end of the override of an open breaker. The index that lists the groups lacks the record's own field. */
   readonly overriddenUntil?: Instant;
@@ -59,7 +59,7 @@ export interface StatusReport {
   readonly evacuating?: true;
   /** The differences from the spec and their reasons, for display. */
   readonly reasons: readonly string[];
-  /** What each of `reasons` is about; absent before 0.4.0. */
+  /** The tag of each entry of `reasons`; absent before 0.4.0. */
   readonly reasonTags?: readonly LineTag[];
   /** The current rollout's status, unless it has ended well; `stuck` when it needs an operator's attention. */
   readonly rollout?: {
@@ -84,13 +84,13 @@ export interface StatusReport {
   readonly spot?: { readonly instances: number; readonly wanted: number; readonly because?: string };
   /** With `Warm`: the ready and desired numbers of warm members, and the reason for a shortfall. */
   readonly warm?: { readonly ready: number; readonly wanted: number; readonly because?: string };
-  /** What a control plane that only observes would do. */
+  /** The actions that an observe-only control plane would take. */
   readonly wouldDo?: readonly string[];
   /** When the newest successful backup becomes too old; absent if the spec has no `Backup`. */
   readonly backupLateAt?: Instant;
 }
 
-/** What the sweep checks for this group without starting a pass. */
+/** The checks that the sweep runs for this group without starting a pass. */
 export interface SweepInstructions {
   /** The last launch check found a refusal, so the next one is due in minutes. */
   readonly rechecksLaunch?: true;

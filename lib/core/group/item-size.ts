@@ -214,7 +214,7 @@ export const volumeCount = (
   return places.size;
 };
 
-/** What an unwatch is going to remember of the members. */
+/** Estimates the bytes that an unwatch will store about the members. */
 const memoryBytes = ({ declared = 0, status, volumes = [] }: Lists): number => {
   const members = Math.min(MAX_YOUNG, Math.max(declared, status?.instances ?? 0));
   return members * 2 * ID_BYTES + Math.min(members, volumes.length) * FREED_DISKS_BYTES + volumes.length * 22;

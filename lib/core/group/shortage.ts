@@ -18,7 +18,7 @@ export interface Shortage extends Offering {
 const MAX_SHORTAGES = 40;
 
 /**
- * What a launch asks for. `request` is a RunInstances request, or the part of it that a document declares. A launch onto dedicated
+ * Returns a launch's offering. `request` is a RunInstances request, or the part of it that a document declares. A launch onto dedicated
  * hardware, into a placement group or into a reservation has capacity of its own, and so no offering.
  */
 export const offeringOf = (request: Json | undefined, pool: Pool): Offering | undefined => {

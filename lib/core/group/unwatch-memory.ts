@@ -22,7 +22,7 @@ export interface UnwatchMemory {
   readonly freedDisks?: readonly FreedDisks[];
 }
 
-/** What an unwatch stores before it drops the records. */
+/** Returns the member data that an unwatch stores before it drops the records. */
 export const rememberAtUnwatch = (
   before: UnwatchMemory,
   records: readonly InstanceRecord[],

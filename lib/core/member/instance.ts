@@ -31,7 +31,7 @@ export const isOff = (state: InstanceState): boolean => state === 'stopping' || 
 export interface ProviderRef {
   readonly plugin: string;
   readonly id: string;
-  /** What the plugin looked at when it launched or first listed the instance. */
+  /** The plugin's scope when it launched or first listed the instance. */
   readonly scope?: string;
 }
 
@@ -122,7 +122,7 @@ export interface HealthReport {
   readonly leader?: true;
   /** The check itself failed and says nothing about the instance. This is never a reason to terminate it. */
   readonly unanswered?: true;
-  /** What a user's command printed. It may hold secrets, so it is never stored or published. */
+  /** The output of a user's command. It may hold secrets, so it is never stored or published. */
   readonly output?: string;
 }
 
@@ -163,7 +163,7 @@ export interface StateEvent {
 }
 
 /**
- * What is on record for one member, from its launch or adoption until two hours after it is gone.
+ * The record of one member, from its launch or adoption until two hours after it is gone.
  * Written only when state or health changes. For a known member the record beats its tags.
  */
 export interface InstanceRecord {
@@ -226,7 +226,7 @@ export interface InstanceRecord {
   readonly failureCounted: boolean;
   /** The rollout that launched the member, until its health checks have proved it. */
   readonly proving?: RolloutId;
-  /** What these checks have found so far. */
+  /** The results of those health checks so far. */
   readonly checks?: HealthChecks;
   /** The revision in force at its adoption. Whatever its config, only a roll requested later replaces the member. */
   readonly adoptedUnder?: number;

@@ -16,7 +16,7 @@ export interface Ec2Reads {
   readonly corroborated?: ReadonlySet<InstanceId> | undefined;
 }
 
-/** What makes an unknown instance a member. */
+/** The evidence that makes an unknown instance a member. */
 export interface Claims {
   readonly orders: readonly Order[];
   readonly closedTokens: readonly ClosedToken[];

@@ -3,7 +3,7 @@ import { BEFORE_RESTART } from '../group/order.js';
 import type { InstanceRecord } from './instance.js';
 import { bootingSince } from './standing.js';
 
-/** What decides whether a member is to be replaced. */
+/** The settings that decide whether a member is to be replaced. */
 export interface InForce {
   readonly configHash: ConfigHash;
   /** Instances launched before this time are outdated. */

@@ -49,7 +49,7 @@ export interface Standing {
   readonly graceEndsAt: Instant;
 }
 
-/** What the group adds to a member's record. */
+/** The facts about a member that come from its group instead of its record. */
 export interface Circumstances {
   /** A drain or destroy order for the member is open. */
   readonly ordered: boolean;

@@ -255,7 +255,7 @@ const provisioned = (
   now: Instant,
 ): Change => (provider === undefined || state === 'pending' ? {} : { provisionedAt: provisionedAt ?? now });
 
-/** What a stop or a start means for the member's health. */
+/** Returns the effect of a stop or a start on the member's health. */
 const powerChange = (
   record: InstanceRecord,
   read: InstanceDescription,

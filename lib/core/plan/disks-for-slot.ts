@@ -10,7 +10,7 @@ import {
 } from '../volumes/volume.js';
 import { blocked, deferred, type Situation } from './situation.js';
 
-/** What a pet's volumes require of its next launch: the zone that they bind it to, and the volumes to create first. */
+/** The constraints that a pet's volumes put on its next launch: the zone that they bind it to, and the volumes to create first. */
 export type SlotDisks =
   | { readonly kind: 'ready'; readonly zone?: string; readonly missing: readonly DeclaredVolume[] }
   | { readonly kind: 'undone'; readonly undone: SkippedAction };

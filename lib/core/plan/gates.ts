@@ -9,7 +9,7 @@ import { isHeld, isRolling, type Rollout } from '../rollout.js';
 import { plural } from '../text/plural.js';
 import type { BreakerState } from './breaker.js';
 
-/** What can hold a replacement back, apart from the budget and the quorum. */
+/** A condition that can hold a replacement back, apart from the budget and the quorum. */
 export type Gate = 'protection' | 'zone' | 'successor' | 'rollout' | 'breaker' | 'window';
 
 /**

@@ -8,7 +8,7 @@ import { providerName } from '../spec/instance-plugin.js';
 import { protectedFromRoll } from './remove/outdated-to-replace.js';
 import { inBucket, onOrder, type Situation, staying } from './situation.js';
 
-/** What a rollout waits for, and what its state machine does meanwhile. */
+/** The reason that a rollout waits, and its state machine's next step. */
 export interface Waiting {
   readonly pace: Pace;
   readonly waitsFor: string;

@@ -10,7 +10,7 @@ export const SLOT = { root: 0, guess: 1, peak: 2, unit: 3, floor: 4, size: 5, fe
 export const SLOT_LENGTH = SLOT.features + SPANS.length;
 
 /**
- * What a forecaster has learned. Loads are in instances, and a "root" is the square root of one. All numbers are 32-bit floats,
+ * A forecaster's learned state. Loads are in instances, and a "root" is the square root of one. All numbers are 32-bit floats,
  * so a state that was stored and read back continues exactly as one that was not.
  */
 export interface ForecasterState {

@@ -8,7 +8,7 @@ import { LONGEST_BOOT_SECONDS, minuteOf, type ServiceLog, servingAt, withServing
 import { wholeInstances } from './whole-instances.js';
 
 /**
- * What a group with `Scaling.Short` has learned. Passes store it with the status. The sweep continues from it in memory with the
+ * The learned state of a group with `Scaling.Short`. Passes store it with the status. The sweep continues from it in memory with the
  * newer points of CloudWatch, so a minute that changes no size needs no write. Minutes count from 1970.
  */
 export interface Learned {
@@ -97,7 +97,7 @@ export const withService = (learned: Learned, count: number, now: Instant): Lear
   return { ...learned, serving: withServing(learned.serving, count, now, needed) };
 };
 
-/** What was read of one source. */
+/** A reading of one load source. */
 export interface Reading {
   readonly total: Total;
   /** The group's total of each minute, up to the last full one. Absent for a queue, and if the source was unreadable. */

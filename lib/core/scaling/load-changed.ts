@@ -3,7 +3,7 @@ import { type AlarmStates, followAll, type Policy, type ScaleInput } from './fol
 import type { Total } from './load-source.js';
 import type { Scaled } from './scaled.js';
 
-/** What the sweep has to know of a group that follows its load. */
+/** The state that the sweep needs for a group that tracks its load. */
 export interface FollowedLoad extends Policy, Pick<ScaleInput, 'limits' | 'held'> {
   readonly scaled: Scaled;
   /** How often it is read; absent: in each sweep. */

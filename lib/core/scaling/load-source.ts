@@ -72,7 +72,7 @@ export interface Spread {
   readonly forecast?: Forecast;
 }
 
-/** What a source is expected to need when an instance that is launched now is in service. */
+/** The capacity that a source is expected to need when an instance that is launched now is in service. */
 export interface Forecast {
   /** The expected load, in instances. */
   readonly expected: number;

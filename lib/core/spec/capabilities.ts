@@ -1,7 +1,7 @@
 import type { JsonObject } from '../base/json.js';
 import { DEFAULT_INIT_BYTES, DEFAULT_PROVISION_SECONDS } from './instance-rpc.js';
 
-/** What an instance plugin promised when a revision was committed; see `InstanceCapabilities`. */
+/** The capabilities that an instance plugin promised when a revision was committed; see `InstanceCapabilities`. */
 export interface Capabilities {
   readonly token: boolean;
   readonly ends: boolean;

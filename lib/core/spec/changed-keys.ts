@@ -4,7 +4,7 @@ import { plural } from '../text/plural.js';
 import { clusterCommandsOf } from './cluster-commands.js';
 import { UNHASHED_KEYS, UNHASHED_OF_VOLUMES, unhashedOfFlavor } from './config-hash.js';
 
-/** What a newer document changes beside its Allocation: dotted paths with old and new value, at most ten of each, then how many more. */
+/** A newer document's changes outside Allocation: dotted paths with old and new value, at most ten of each, then how many more. */
 export interface ChangedKeys {
   /** Changes that make instances outdated. */
   readonly rolling: readonly string[];

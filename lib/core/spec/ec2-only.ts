@@ -4,7 +4,7 @@ import type { GroupSpec } from './group-spec.js';
 import { EC2_INSTANCE, instancePluginOf } from './instance-plugin.js';
 
 export interface Ec2Only {
-  /** What an instance plugin lacks, to follow "has no". */
+  /** The feature that an instance plugin lacks, worded to follow "has no". */
   readonly lacks: string;
   /** The values of the key that need EC2; absent: all. */
   readonly applies?: (value: Json) => boolean;

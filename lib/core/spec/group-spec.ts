@@ -24,7 +24,7 @@ export type Amount =
   | { readonly kind: 'count'; readonly count: number }
   | { readonly kind: 'percent'; readonly percent: number };
 
-/** What happens when a member vanishes or turns unhealthy. */
+/** The policy for a member that vanishes or turns unhealthy. */
 export interface Repair {
   readonly enabled: boolean;
   /** How long an instance may be unhealthy before it is replaced; also how long a new one has to become healthy. */
@@ -105,7 +105,7 @@ export interface Short {
   readonly limit?: 'Most' | 'MaxUnavailable';
 }
 
-/** What an alarm does to the size, once in each `cooldownSeconds` in which it is in ALARM. */
+/** The size change that an alarm causes, once in each `cooldownSeconds` in which it is in ALARM. */
 export interface ScalingRule {
   /** Name of an alarm of CloudWatch, of any kind. */
   readonly alarm: string;
@@ -179,7 +179,7 @@ export interface GroupSpec {
   readonly protect: boolean;
   /** Adds one CloudWatch alarm of the group's own. */
   readonly alarm: boolean;
-  /** What an upload may do beyond growing: `shrink`. */
+  /** The changes that an upload may make beyond growing: `shrink`. */
   readonly allow: readonly 'shrink'[];
   readonly configHash: ConfigHash;
 }
@@ -192,7 +192,7 @@ export interface Subnet {
   readonly cidr: string;
 }
 
-/** What was resolved when the revision was committed, so that every instance of it is launched alike. */
+/** The values that were resolved when the revision was committed, so that every instance of it is launched alike. */
 export interface Pins {
   /** AMI alias (`resolve:ssm:…`) → image id. */
   readonly images: Readonly<Record<string, string>>;
@@ -208,7 +208,7 @@ export interface Pins {
   readonly interfaces?: readonly NetworkInterface[];
   /** The output of flavor plugins; absent without plugins. */
   readonly prepared?: PreparedPins;
-  /** What the instance plugin promises; absent for EC2. */
+  /** The instance plugin's capabilities; absent for EC2. */
   readonly capabilities?: Capabilities;
 }
 
@@ -217,7 +217,7 @@ export interface PinnedType {
   readonly architecture: string;
 }
 
-/** What a stored, immutable spec consists of: the user's words and what was resolved for them. */
+/** A stored, immutable spec: the user's properties and the values resolved for them. */
 export interface StoredSpec {
   readonly id: GroupId;
   /** The group's Properties exactly as the user wrote them. */
@@ -240,7 +240,7 @@ export interface Revision {
   readonly number: number;
   readonly specHash: SpecHash;
   readonly spec: GroupSpec;
-  /** What it was parsed from: the group's Properties as the user wrote them. */
+  /** The source of `spec`: the group's Properties as the user wrote them. */
   readonly properties: Json;
   readonly pins: Pins;
   /** In the order of preference: for each type, each subnet. Never empty. */
@@ -260,7 +260,7 @@ export const declaredSize = (allocation: Allocation): number =>
   allocation.kind === 'size' ? allocation.size : allocation.logicalIds.length;
 
 /**
- * What flavor plugins prepared when a revision was committed. Launches use it, so a group heals while its plugin is down, being
+ * The output that flavor plugins prepared when a revision was committed. Launches use it, so a group heals while its plugin is down, being
  * deployed or deleted.
  */
 export interface PreparedPins {

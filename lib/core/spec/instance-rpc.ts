@@ -135,7 +135,7 @@ export type RunAnswer =
 /** By the plugin's IDs. An unknown command has no answers, which is not an error. */
 export type ReadRunResult = { readonly Answers: Readonly<Record<string, RunAnswer>> };
 
-/** What a plugin promises. A commit stores it with the revision. */
+/** The capabilities that a plugin promises. A commit stores them with the revision. */
 export type InstanceCapabilities = {
   /** A `Token` never creates a second instance while the first exists. */
   readonly Token?: boolean;

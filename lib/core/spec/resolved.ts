@@ -2,7 +2,7 @@ import type { Instant } from '../base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../base/json.js';
 import type { Pins, Revision } from './group-spec.js';
 
-/** What aliases resolved to: image IDs by alias, and the version of a launch template. */
+/** The values that aliases resolved to: image IDs by alias, and the version of a launch template. */
 export type Resolved = Readonly<Record<string, string>>;
 
 /** The resolved aliases that a group was converged with, and for how long. */

@@ -22,7 +22,7 @@ export const packedUserData = (text: string): Uint8Array => {
   return packed;
 };
 
-/** What an instance plugin's properties declare as `UserData`; empty for nothing. */
+/** Returns the `UserData` in an instance plugin's properties, or an empty string. */
 export const userDataOf = (properties: Json): string => {
   const input = isJsonObject(properties) ? properties.RunInstancesInput : undefined;
   return isJsonObject(input) && typeof input.UserData === 'string' ? input.UserData : '';

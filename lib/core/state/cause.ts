@@ -80,7 +80,7 @@ export type CauseKind = LaunchCause | MemberCause | ClusterCause | GroupCause;
 /** Why an action is skipped or a group has a problem. Code reads this, and never the message beside it. */
 export interface Cause {
   readonly kind: CauseKind;
-  /** What is missing, full or failing, such as an image, a volume or instance types. */
+  /** The resource that is missing, full or failing, such as an image, a volume or instance types. */
   readonly resource?: string;
   /** The key of the document that names the resource or its size, such as `Instance.Properties.Subnets`. */
   readonly key?: string;

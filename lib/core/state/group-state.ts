@@ -126,7 +126,7 @@ const problem = (name: ProblemName, why: string | false | undefined, cause?: Cau
 
 const problemsOf = (facts: StateFacts, now: Instant): readonly Problem[] => {
   const { status, breaker, unobservedSince } = facts;
-  // What the last plan found may be long over while the plugin cannot be read.
+  // The last plan's findings may be stale while the plugin cannot be read.
   if (status.unobserved !== undefined)
     return problem('plugin failing', status.unobserved.reason, {
       kind: 'plugin-failing',
@@ -158,7 +158,7 @@ const problemsOf = (facts: StateFacts, now: Instant): readonly Problem[] => {
   return worstFirst([...found, ...(found.every(({ name }) => isWarning(name)) ? diverged(facts, now) : [])]);
 };
 
-/** What a person should know about a watched group. A notice changes neither its state nor an exit code. */
+/** Returns the notices of a watched group. A notice changes neither its state nor an exit code. */
 export const noticesOf = (facts: StateFacts, now: Instant): readonly Problem[] => {
   const { notices = [], overriddenUntil: retryAt = 0, unobserved } = facts.status;
   if (facts.watch !== 'watched' || (unobserved ?? facts.unobservedSince) !== undefined) return [];

@@ -1,4 +1,4 @@
-/** What a status line is about. Code reads this, and never the line's text. */
+/** The subject of a status line. Code reads this, and never the line's text. */
 export interface LineTag {
   /** `skipped`: an action that the plan did not take. `other`: no view treats the line specially. */
   readonly kind: 'booting' | 'waiting' | 'evacuation' | 'rollout' | 'breaker' | 'skipped' | 'other';

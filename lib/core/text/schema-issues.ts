@@ -11,7 +11,7 @@ export interface Mistake {
   readonly meant?: string;
 }
 
-/** What a schema library reports, as far as it is read here; the shape is zod's. */
+/** The fields of a schema library's issue that are read here; the shape is zod's. */
 export interface SchemaFinding {
   readonly code?: string | undefined;
   readonly path: readonly PropertyKey[];

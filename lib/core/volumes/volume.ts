@@ -61,7 +61,7 @@ export interface VolumeOrder {
 /** EC2's life cycle of volumes. */
 export type VolumeState = 'creating' | 'available' | 'in-use' | 'deleting' | 'deleted' | 'error';
 
-/** What EC2 says of one volume, in our words. */
+/** EC2's description of one volume, in our own types. */
 export interface VolumeDescription {
   readonly id: VolumeId;
   readonly state: VolumeState;

@@ -4,7 +4,7 @@ import type { ClusterMember } from '../../core/cluster/cluster.js';
 import { majorityOf } from '../../core/plan/quorum.js';
 import { pathText } from '../../core/text/issue-path.js';
 
-/** What `Members` printed. `claimsQuorum`: the list cannot be used, but the member may well have a quorum. */
+/** The parsed output of `Members`. `claimsQuorum`: the list cannot be used, but the member may well have a quorum. */
 export type MemberList =
   | { readonly kind: 'usable'; readonly members: readonly ClusterMember[] }
   | { readonly kind: 'no quorum' }

@@ -21,7 +21,7 @@ import {
 const ELECTION: ElectionTimes = { electionMs: 2_000, returnMs: 500 };
 const TIMES = { initMs: 1_000, catchUpMs: 4_000, longestGraceMs: 600_000, bootLimitMs: 24 * 3_600_000 };
 
-/** What `lib/flavors/cluster/state.sh` keeps on a machine. Plain JSON. */
+/** The state that `lib/flavors/cluster/state.sh` keeps on a machine. Plain JSON. */
 interface NodeState {
   readonly path: string;
   readonly address: string;

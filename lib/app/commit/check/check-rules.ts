@@ -3,7 +3,7 @@ import { readRuleAlarms } from '../../load/read-load.js';
 import type { Runtime } from '../../runtime.js';
 import type { Findings } from '../findings.js';
 
-/** What new or changed scaling rules would do now, and which of them would have no effect. */
+/** Reports the immediate effect of new or changed scaling rules, and which of them would have none. */
 export const checkRules = async (
   runtime: Pick<Runtime, 'alarmReader' | 'log'>,
   before: Revision | undefined,

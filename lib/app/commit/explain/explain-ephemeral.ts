@@ -1,7 +1,7 @@
 import { declaredSize, type Revision } from '../../../core/spec/group-spec.js';
 import type { Findings } from '../findings.js';
 
-/** What a smaller size means for the jobs of an ephemeral group. `before` and `revision` have the sizes in force. */
+/** Explains how a smaller size affects the jobs of an ephemeral group. `before` and `revision` have the sizes in force. */
 export const explainEphemeral = (before: Revision | undefined, { spec }: Revision): Findings => {
   const size = declaredSize(spec.allocation);
   const shrinks = before !== undefined && size < declaredSize(before.spec.allocation);

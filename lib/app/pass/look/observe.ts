@@ -18,7 +18,7 @@ import { duplicatesIn } from '../../../core/plan/launch/never-listed.js';
 import type { Capabilities } from '../../../core/spec/capabilities.js';
 import type { Runtime } from '../../runtime.js';
 
-/** What a pass observed, with events for the changes. */
+/** A pass's observation, with events for the changes. */
 export interface Observed extends Merged {
   /** The instances that EC2 listed with our tags; empty when EC2 was not called. */
   readonly listed: readonly InstanceDescription[];

@@ -15,7 +15,7 @@ import type { Runtime } from '../../runtime.js';
 export interface Probed {
   readonly records: readonly InstanceRecord[];
   readonly changed: readonly InstanceRecord[];
-  /** What the sweep compares with what EC2 and the target groups show; see `Asked`. */
+  /** The impaired members, which the sweep compares with the reports of EC2 and the target groups; see `Asked`. */
   readonly impaired: readonly InstanceId[];
   readonly events: readonly GroupEvent[];
   readonly cluster: ClusterView | undefined;

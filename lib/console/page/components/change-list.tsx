@@ -4,7 +4,7 @@ import type { SpecChanges } from '../../protocol.js';
 const breakable = (path: string) =>
   path.split('.').flatMap((key, index) => (index === 0 ? [key] : ['.', <wbr key={index} />, key]));
 
-/** What differs between two specs, one change on each line. */
+/** Lists the differences between two specs, one change on each line. */
 export const ChangeList = ({ changes: { listed, more } }: { readonly changes: SpecChanges }) =>
   listed.length === 0 ? (
     <p class="soft">The spec is unchanged.</p>

@@ -15,7 +15,7 @@ interface CompareProps {
   readonly to: number;
 }
 
-/** What changed from one revision of a group to another, by line. */
+/** Shows a line diff between two revisions of a group. */
 export const CompareDialog = (asked: CompareProps) => {
   const from = useSignal(asked.from);
   const to = useSignal(asked.to);

@@ -68,7 +68,7 @@ export const Tile = ({ group }: GroupProps) => {
   );
 };
 
-/** What a progressing group waits for. The cause of a problem is on its card. */
+/** Shows why a progressing group is waiting. The cause of a problem is on its card. */
 const Why = ({ group }: GroupProps) =>
   group.state.cause === undefined || needsAttention(group) ? null : (
     <span class="why soft">

@@ -24,7 +24,7 @@ const MEANINGS: Readonly<Record<Bucket, string>> = {
   later: 'Will be launched after the rollout.',
 };
 
-/** What the cells mean, and every shortcut. */
+/** Explains the cells and lists every shortcut. */
 export const HelpDialog = () => (
   <Dialog title="Help" isWide>
     <div class="dialog-body help">

@@ -3,7 +3,7 @@ import { plural } from '../../../core/text/plural.js';
 import type { TimelineEvent } from '../../protocol.js';
 import type { Fold } from './fold-events.js';
 
-/** What an entry shows while it is collapsed. */
+/** The summary of a collapsed entry. */
 export interface FoldSummary {
   /** The event that names the entry. */
   readonly event: string;

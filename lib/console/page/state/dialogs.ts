@@ -5,7 +5,7 @@ import { act, actAndTell, resultText, tell } from './act.js';
 /** A confirmation dialog. */
 export interface Question {
   readonly title: string;
-  /** What will happen, one paragraph for each entry. */
+  /** The consequences of the action, one paragraph for each entry. */
   readonly lines: readonly string[];
   /** The label of the submit button. */
   readonly verb: string;

@@ -74,7 +74,7 @@ const fallbackRoom = (situation: Situation, steady: Revision): number => {
   return Math.max(0, limit - running.length - (roll?.outdatedOnOrder ?? 0));
 };
 
-/** What the rollout's phase waits for before more instances of the declared revision may be launched. */
+/** Explains why, in the rollout's phase, no more instances of the declared revision may be launched. */
 const whyNoMore = (roll: Roll | undefined): string => {
   if (roll?.hold !== undefined) return roll.hold;
   switch (roll?.rollout.phase) {

@@ -21,7 +21,7 @@ import { backoffOf, failedAgain, NO_BACKOFF, retryDelay } from './launch-backoff
 import { refusalCause } from './refusal-cause.js';
 import { poolsForPet } from './successors.js';
 
-/** What a group remembers of its failed launches. */
+/** A group's record of its failed launches. */
 export type LaunchMemory = Pick<GroupRecord, 'noRoom' | 'backoff' | 'fallbackBackoff' | 'warmBackoff'>;
 
 /** A launch order that the provider has answered without an instance. */

@@ -34,7 +34,7 @@ export const outdatedToReplace = (
   return [...inOrder(idle), ...inOrder(serving).slice(0, atOnce)].slice(0, allowed);
 };
 
-/** What a rollout waits for when a gate holds back every remaining outdated member. */
+/** Explains why a rollout waits when a gate holds back every remaining outdated member. */
 export const protectedFromRoll = (
   situation: Situation,
   present: readonly Classified[],

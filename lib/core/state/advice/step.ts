@@ -16,7 +16,7 @@ export interface Step {
   readonly risk?: { readonly precondition: string; readonly loses: string };
 }
 
-/** What advice is computed from. */
+/** The facts that advice is computed from. */
 export interface Incident extends Cause, Pick<Problem, 'instance' | 'canRollBack'> {
   readonly group: string;
   /** The group's instance plugin; absent for EC2. */
