@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { shellFile } from '../../lib/flavors/shell-file.js';
 
-const RETURN = shellFile(import.meta.url, '../../lib/flavors/mysql/return.sh');
+const script = (name: string) => shellFile(import.meta.url, `../../lib/flavors/mysql/${name}.sh`);
+const RETURN = script('history') + script('return');
 
 interface Found {
   /** What the first and the third member have told. */
@@ -65,4 +66,32 @@ it.each<[string, Found, string]>([
   ['keeps such data in place while nobody serves', { cluster: 'c1-5' }, ''],
 ])('a Galera member with data %s', (_, found, expected) => {
   expect(back(found)).toBe(expected);
+});
+
+/** The calls of a drain on one of five members, whose disk has cluster `c1` up to write 10, and its exit code. */
+const drain = (change: string) => {
+  const input = `${script('history')}
+    Data=$(mktemp -d) || exit; trap 'rm -r "$Data"' EXIT
+    Belongs=$Data/belongs Allowed=$Data/allowed Majority=2
+    echo c1 >"$Belongs"; touch "$Allowed"; printf 'uuid: c1\\nseqno: 10\\n' >"$Data/grastate.dat"
+    (Path=p Address=10.0.0.2; declare -p Path Address) >"$Data/settings"
+    sql() { printf 'size\\t5'; }
+    undisturbed() { "$@"; }
+    put_parameter() { [ ! -e "$Allowed" ] && echo "$1 $2"; }
+    for name in is_primary is_down say status stop; do eval "$name() { :; }"; done
+    ${change}
+    ${script('drain').replace('/usr/local/lib/holdfast/mysql', '"$Data/settings"')}`;
+  const { stdout, stderr, status } = spawnSync('bash', ['-s'], { input, encoding: 'utf8' });
+  return [`${stdout}${stderr}`.trim(), status];
+};
+
+it.each([
+  ['publishes its final position', '', 'p/ids/10.0.0.2 c1 10', 0],
+  ['publishes it outside the primary component too', 'is_primary() { false; }', 'p/ids/10.0.0.2 c1 10', 0],
+  ['publishes nothing while its server runs', 'is_down() { false; }', '', 1],
+  ['publishes nothing when it refuses to leave', 'Majority=5', '', 65],
+  ['leaves although Parameter Store fails', 'put_parameter() { false; }', '', 0],
+  ['leaves although its boot script stored no settings', 'rm "$Data/settings"', '', 0],
+])('a drained Galera member %s', (_, change, published, code) => {
+  expect(drain(change)).toEqual([published, code]);
 });

@@ -21,16 +21,6 @@ take_disk() {
   mkdir -p "$Data" && chown -R mysql: "$Data"
 }
 
-# last_write CLUSTER: prints the seqno of this member's last write. Fails if the data is incomplete or belongs to another cluster.
-last_write() {
-  local at
-  grep -qs "^uuid: *${1:0:36}" "$Data/grastate.dat" || return
-  at=$(sed -n 's/^seqno: *\([0-9]\+\)$/\1/p' "$Data/grastate.dat")
-  # After a crash, only InnoDB has the position.
-  [ -n "$at" ] || at=$(install -d -o mysql -g mysql /run/mysqld && galera_recovery 2>/dev/null | sed -n "s/.*=${1:0:36}:\([0-9]\+\).*/\1/p")
-  [ -n "$at" ] && echo "$at"
-}
-
 waits() {
   [ "$(cat "$Waits" 2>/dev/null)" = "$*" ] || say "$*"
   echo "$*" >"$Waits"
