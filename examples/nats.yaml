@@ -1,4 +1,4 @@
-# NATS JetStream on Debian, with the flavor `cluster` (docs/tasks/any-cluster.md). Give each stream three replicas.
+# NATS JetStream on Debian 13, with the flavor `cluster` (docs/tasks/any-cluster.md). Give each stream three replicas.
 # Open ports 6222 and 8222 between members only. Clients on port 4222 need no credentials: add accounts and TLS.
 #
 # NATS itself can lose acknowledged messages when faults coincide:
@@ -24,6 +24,8 @@ groups:
           Init: |
             set -e
             type nats-server jq || { apt-get update && apt-get install -y nats-server jq; }
+            # In Debian 12's 2.9.10, a stream leader that returns from a partition lacks acknowledged messages, and reports no lag.
+            dpkg --compare-versions "$(nats-server -v | sed 's/.*: v//')" ge 2.10.27 || { echo 'needs NATS 2.10.27 or newer: use Debian 13' >&2; exit 1; }
             # NATS bars the name of a removed server, so the name belongs to the data. It also carries the address.
             [ -s /data/name ] || echo "n_${HOLDFAST_ADDRESS//./-}_$(openssl rand -hex 4)" >/data/name
             install -d -o nats /data/nats

@@ -14,7 +14,7 @@ class LongestFirst extends BaseSequencer {
 /** Modes that run the suites of a subfolder. */
 const FOLDERS = ['kubernetes', 'migrations', 'slow'];
 
-/** These boot no image or always Debian 12, so a run on Debian 13 would only repeat them. */
+/** These boot no image or always the same one, so a run on Debian 13 would only repeat them. */
 const WITHOUT_IMAGE = ['test/nodes/{disks,nats,real-nodes,without-systemd}.test.ts'];
 
 /** These take too much of CI's time. They run with the slow suites on Debian 12, and with the others on Debian 13. */

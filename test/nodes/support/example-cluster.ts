@@ -12,6 +12,9 @@ export interface Example extends Pick<Store, 'setUp' | 'write' | 'keys'> {
   /** The name of the document's group. */
   readonly name: string;
   readonly document: URL;
+  readonly release?: 'trixie';
+  /** Prints the numbers in a member's own replica. A read through the leader would miss a replica that has diverged. */
+  readonly ownKeys?: string;
   layers(): readonly ImageLayer[];
 }
 
@@ -75,7 +78,9 @@ export function exampleCluster(example: Example, { volumes }: { readonly volumes
   beforeAll(async () => {
     const store = { ...example, flavor: 'cluster', properties: flavor, mount: '/data' };
     const title = `${example.name} ${volumes ? 'with' : 'without'} volumes`;
-    used = await clusterInUse(store, title, { image: { release: 'bookworm', layers: example.layers() } });
+    used = await clusterInUse(store, title, {
+      image: { release: example.release ?? 'bookworm', layers: example.layers() },
+    });
     await commit();
     await used.setUp((await settled()).leader);
     expect((await used.world.events(ID)).map(({ event }) => event)).not.toContain('cluster.quorum-lost');
@@ -103,6 +108,14 @@ export function exampleCluster(example: Example, { volumes }: { readonly volumes
         (await health()).Instances.some((it) => it.ID === leader && it.Health === 'unhealthy');
       await used.world.until('the others report it', isUnhealthy, 60);
       await routes('del');
+      const { ownKeys } = example;
+      if (ownKeys === undefined) return;
+      const acknowledged = await used.lines('cat /srv/acknowledged');
+      const hasAll = async (id: string) => {
+        const own = new Set((await used.world.exec(id, ownKeys, 60_000)).stdout.split('\n'));
+        return acknowledged.every((key) => own.has(key));
+      };
+      for (const id of ids()) await used.world.until(`${id} has every write`, () => hasAll(id), 60);
     }),
 
     grow: underWrites(() => commit({ addresses: [...ADDRESSES, ...MORE] })),

@@ -34,6 +34,8 @@ const NATS_CLIENT = String.raw`
 
 export const NATS: Example = {
   ...example('nats'),
+  release: 'trixie',
+  ownKeys: `grep -ahoE 'numbers[0-9]{7}' /data/nats/jetstream/*/streams/numbers/msgs/*.blk | cut -c 8-`,
   layers: () => [JQ, { name: 'nats', packages: ['nats-server'] }],
   setUp: `${NATS_CLIENT}
     connect 127.0.0.1 && request '$JS.API.STREAM.CREATE.numbers' '{"name":"numbers","num_replicas":3}' && [[ $reply != *'"error"'* ]]`,
