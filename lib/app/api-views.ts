@@ -13,6 +13,8 @@ export interface Committed {
   readonly Changed: boolean;
   /** The number of instances that the plan terminates at once, if that exceeds the budget. Such a plan needs `Confirm`. */
   readonly Destroys: number;
+  /** The number of existing instances that the commit adopts; absent if there are none. */
+  readonly Adopts?: number;
   readonly Warnings: readonly string[];
 }
 

@@ -17,7 +17,7 @@ export interface GroupRequest {
   readonly physicalId?: string | undefined;
 }
 
-/** What a started request still waits for. It is plain JSON, since another invocation may take over. */
+/** The state that a started request waits for. It is plain JSON, since another invocation may take over. */
 export interface Progress {
   readonly wanted: 'converged' | 'destroyed';
   /** Whether the commit changed anything. If not, a rolled-back rollout predates this request. */
@@ -101,14 +101,19 @@ const mayShrink = (properties: Json): boolean => {
   return Array.isArray(allow) && allow.includes('shrink');
 };
 
-/** Whether a Delete would restore the state before the commit. A freed group has instances, which a destroy would terminate. */
+/** Whether a Delete would restore the state before the commit. A destroy would also terminate the instances that it adopts. */
 const deleteUndoesCommit = async (
   world: GroupResourceWorld,
-  { groupId, onDelete }: GroupRequest,
+  { groupId, onDelete, properties }: GroupRequest,
   until: number,
 ): Promise<boolean> => {
   const group = await withRetries(world, until, () => describeGroup(world, groupId));
-  return group === undefined || (group.Watch !== 'watched' && onDelete === 'free');
+  if (onDelete === 'free') return group?.Watch !== 'watched';
+  if (group !== undefined) return false;
+  const { Adopts } = await withRetries(world, until, () =>
+    world.api.call('Group.DescribeUpdate', { Spec: { ID: groupId, Properties: properties } }),
+  );
+  return Adopts === undefined;
 };
 
 /** The Delete succeeds if the group is already gone, or never belonged to this resource. */

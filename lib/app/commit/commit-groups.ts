@@ -109,6 +109,7 @@ const committedOf = (proposal: Proposal): Committed => ({
   Plan: proposal.plan,
   Changed: proposal.changed,
   Destroys: proposal.destroys,
+  ...(proposal.adoption.ids.length === 0 ? {} : { Adopts: proposal.adoption.ids.length }),
   Warnings: proposal.warnings,
 });
 

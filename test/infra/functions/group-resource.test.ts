@@ -1,3 +1,4 @@
+import { RunInstancesCommand } from '@aws-sdk/client-ec2';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type GroupResource, task } from '../../../lambdas/group-resource.js';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
@@ -212,6 +213,22 @@ describe('a group that was there already', () => {
       expect((await view(ID)).Watch).toBe(OnDelete === 'free' ? 'free' : 'watched');
     },
   );
+
+  it('keeps the instances that it adopted by their tag when its creation with OnDelete destroy fails', async () => {
+    const launch = new RunInstancesCommand({
+      ImageId: 'ami-0abc',
+      MinCount: 1,
+      MaxCount: 1,
+      TagSpecifications: [{ ResourceType: 'instance', Tags: [{ Key: 'infrakit.group', Value: 'tagged' }] }],
+    });
+    const { Instances } = await plane.clock.run(() => plane.cloud.clients('user').ec2.send(launch), 'launch');
+    await plane.clock.advance(120_000);
+    const failed = await ask(broken('tagged'), { properties: { OnDelete: 'destroy', TimeoutSeconds: '30' } });
+    expect(failed.Status).toBe('FAILED');
+    await remove(broken('tagged'), 'destroy', failed.PhysicalResourceId);
+    await plane.clock.advance(120_000);
+    expect(plane.members('tagged').map(({ id }) => id)).toContain(Instances?.[0]?.InstanceId);
+  });
 });
 
 describe('a group that leaves the template', () => {
