@@ -44,7 +44,7 @@ const SLOW = [
 
 /** The same for what plays many stories, one at each of its calls, or several rolls of a cluster. */
 const LONG = [
-  'test/scenario/crashes.test.ts',
+  'test/scenario/{bad-document-cost,crashes}.test.ts',
   'test/scenario/{encryption,join,kept-*}.test.ts',
   'test/scenario/interleavings*.test.ts',
   'test/simulation/{pairs,regressions}.test.ts',

@@ -246,6 +246,8 @@ describe('an instance profile that EC2 does not know', () => {
     await commitWithout(world, 3_600_000);
     await world.advance(110);
     expect((await world.record(ID)).rollout?.status).toBe('running');
+    // One member was terminated before the first refusal, and none since.
+    expect(world.members(ID).filter(isHealthy)).toHaveLength(2);
     await became(world, 'rolled-back', undefined, 90);
   });
 });
