@@ -15,6 +15,7 @@ import type { CliWorld, RunLocalCloud } from '../../lib/cli/command.js';
 import type { Io } from '../../lib/cli/io.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { runCli } from '../../lib/cli/run-cli.js';
+import { launchCheckEnvironment } from '../../lib/core/deployment.js';
 import { cloudEndpoint } from '../../lib/local/cloud-endpoint.js';
 import { playDisks } from '../../lib/local/models/disks.js';
 import { pluginHost } from '../../lib/local/plugin-host.js';
@@ -76,6 +77,7 @@ export const startReader = async () => {
     });
     const started: LocalPlane = await startLocalPlane({
       strict: false,
+      environment: launchCheckEnvironment(),
       timing: { ec2: TIMING, machines: MACHINE_TIMING },
       plugins: Object.fromEntries(handlers),
       ...(signers && { signers }),
