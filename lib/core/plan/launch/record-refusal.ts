@@ -52,7 +52,12 @@ export const recordRefusal = (
   const isOfRollout = order.rollout !== undefined && order.rollout === group.rollout?.id;
   // A user may have repaired a pool before starting or resuming the rollout, so each is tried once more before it fails.
   const since = isOfRollout ? Math.min(now, group.rollout?.resumedAt ?? 0) : 0;
-  const recent = noRoom.filter(({ failure }) => failure !== undefined && failure.at >= since);
+  const before = backoffOf(group, revision);
+  // The cause of an expired refusal may have ended, so its candidates are tried again before the back-off grows.
+  const recent = noRoom.filter(
+    ({ failure, until }) =>
+      failure !== undefined && failure.at >= since && (now < until || failure.at >= before.notBefore),
+  );
   const isExhausted = areAllRefused(candidatesOf(revision), recent, now, revision);
   if (order.warm) {
     // The request of a warm launch differs, and its failure must not delay the start of a ready member.
@@ -65,7 +70,6 @@ export const recordRefusal = (
   const own = order.slot === undefined ? [] : poolsForPet(order.slot, revision, group.volumes ?? []);
   const isStranded = areAllRefused(candidatesOf(revision, own), recent, now, revision);
   if (hold.failure.count === 0 || !(isExhausted || isStranded)) return { noRoom };
-  const before = backoffOf(group, revision);
   // The orders of one plan fail together, and count once. A pet whose own subnet is refused does not delay the other pets.
   const counts = isExhausted && now >= before.notBefore;
   const backoff = {
