@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { neededAlias } from '../../lib/app/api-access.js';
-import { RPC_CODES } from '../../lib/app/api-types.js';
+import { type Method, RPC_CODES } from '../../lib/app/api-types.js';
 import { API_PARAMS, apiMethods } from '../../lib/config/requests/api-params.js';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { EVENT_NAMES } from '../../lib/core/group/group-event.js';
@@ -36,7 +36,7 @@ describe('the documents', () => {
   });
 
   it.each(apiMethods)('name the alias that %s needs', (method) => {
-    expect(methods.get(method)?.alias).toBe(neededAlias(method, {}));
+    expect(methods.get(method)?.alias).toBe(neededAlias(method as Method, {}));
   });
 
   it('give every error code as it is', () => {
