@@ -51,15 +51,15 @@ export const classify = (
       ephemeral: spec.ephemeral === true,
       beforeService: spec.hooks?.beforeService,
     };
-    return {
+    // The standing is a new object. Extending it saves a copy for each of up to 10,000 members.
+    return Object.assign(standingOf(member, circumstances, now), {
       member,
       outdated: isOutdated(member, declared),
       adoptedAsIs: isAdoptedAsIs(member, declared),
       proving,
-      ...standingOf(member, circumstances, now),
       ...(protection === undefined ? {} : { protection }),
       ...(standby === undefined ? {} : { standby }),
-    };
+    });
   });
 };
 

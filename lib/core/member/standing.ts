@@ -13,7 +13,7 @@ import {
   stopCause,
 } from './instance.js';
 
-/** Each member is in exactly one bucket. docs/start/concepts.md has their meanings and the state diagram. */
+/** Each member is in exactly one bucket. docs/start/concepts.md has their meanings. */
 export type Bucket =
   | 'healthy'
   | 'booting'
@@ -196,24 +196,13 @@ export const standingOf = (member: InstanceRecord, given: Circumstances, now: In
   const announced = isInterrupted(member, now);
   const event = unconfirmedStop(member, now);
 
-  const bucketOf = (): Bucket => {
-    if (member.goneAt !== undefined || member.state === 'terminated') return 'gone';
-    if (member.state === 'shutting-down') return 'ending';
-    if (ordered || announced) return 'leaving';
-    if (member.absentSince !== undefined) return 'absent';
-    if (member.warm !== undefined) return 'warm';
-    if (given.standsBy) return 'standby';
-    if (given.keepsStopped && served && isOver && isStoppedByUser(member)) return 'stopped';
-    if (isOff(member.state)) return 'unhealthy';
-    if (event !== undefined) return 'unknown';
-    if (served) return member.health;
-    if (!isOver) return 'booting';
-    // Time alone proves nothing: a running member has failed its launch only when a health check was answered.
-    const answered = proving || failed !== undefined || !member.unanswered;
-    return answered || member.state !== 'running' ? 'unhealthy' : 'unknown';
-  };
-
-  const bucket = bucketOf();
+  const bucket = bucketOf(member, given, {
+    served,
+    isOver,
+    announced,
+    event,
+    hookFailed: failed !== undefined,
+  });
   const isOut = ordered || given.standsBy || bucket === 'unhealthy';
   const finished = given.ephemeral && hasFinished(member);
   const failsAt = finished ? member.healthSince : deadline;
@@ -223,12 +212,45 @@ export const standingOf = (member: InstanceRecord, given: Circumstances, now: In
     service: isOut ? 'no' : bucket === 'unknown' ? 'maybe' : serviceOf(member, now, proving),
     interrupted: bucket === 'leaving' && !ordered,
     finished,
+    pastGrace: (bucket === 'unhealthy' || bucket === 'unknown') && now >= graceEndsAt,
+    graceEndsAt,
     ...(hasReturned(member) && now - runningSince(member) < BACK_MS ? { isBack: true } : {}),
     ...(isReportedEnding(member, now) ? { reportedEnding: true } : {}),
     ...(failed === undefined ? {} : { failedHook: failed.reason }),
-    pastGrace: (bucket === 'unhealthy' || bucket === 'unknown') && now >= graceEndsAt,
-    graceEndsAt,
   };
+};
+
+interface Evidence {
+  /** The member has been healthy, and no rollout still checks it. */
+  readonly served: boolean;
+  /** Its grace period has ended. */
+  readonly isOver: boolean;
+  /** EC2 has announced its interruption. */
+  readonly announced: boolean;
+  readonly event: StateEvent | undefined;
+  readonly hookFailed: boolean;
+}
+
+const bucketOf = (
+  member: InstanceRecord,
+  given: Circumstances,
+  { served, isOver, announced, event, hookFailed }: Evidence,
+): Bucket => {
+  const { ordered, proving } = given;
+  if (member.goneAt !== undefined || member.state === 'terminated') return 'gone';
+  if (member.state === 'shutting-down') return 'ending';
+  if (ordered || announced) return 'leaving';
+  if (member.absentSince !== undefined) return 'absent';
+  if (member.warm !== undefined) return 'warm';
+  if (given.standsBy) return 'standby';
+  if (given.keepsStopped && served && isOver && isStoppedByUser(member)) return 'stopped';
+  if (isOff(member.state)) return 'unhealthy';
+  if (event !== undefined) return 'unknown';
+  if (served) return member.health;
+  if (!isOver) return 'booting';
+  // Time alone proves nothing: a running member has failed its launch only when a health check was answered.
+  const answered = proving || hookFailed || !member.unanswered;
+  return answered || member.state !== 'running' ? 'unhealthy' : 'unknown';
 };
 
 /** A recent check after the deadline has failed. Without one, the rollout may only have been frozen, or its execution dead. */

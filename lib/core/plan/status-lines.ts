@@ -21,6 +21,7 @@ export const reasonsOf = (
   undone: readonly SkippedAction[],
 ): Pick<Plan, 'reasons' | 'reasonTags'> => {
   const untagged = staying(situation).filter((entry) => entry.member.untagged);
+  const notHealthy = situation.members.filter((entry) => memberStatus(entry) !== 'healthy');
   const { breaker } = situation.breaker;
   const later = counts.declared - sizeOf(situation);
   const held = launchOrders(situation).filter(({ heldBy }) => heldBy !== undefined).length;
@@ -32,7 +33,7 @@ export const reasonsOf = (
     launching > 0 && `${launching} being launched`,
     held > 0 && `${held} cannot be launched: address in use`,
     ...(['booting', 'waiting', 'unhealthy', 'unknown', 'absent', 'stopped', 'leaving'] as const).map(
-      (bucket) => bucketLine(situation.members, bucket),
+      (bucket) => bucketLine(notHealthy, bucket),
     ),
     silentLine(situation, undone),
     ...asideLines(situation),
@@ -79,6 +80,7 @@ const silentLine = (situation: Situation, undone: readonly SkippedAction[]): str
 
 /** Status lines for members that users have protected, put in standby or detached. */
 const asideLines = ({ group, members, now }: Situation): readonly string[] => {
+  if (!group.aside?.length) return [];
   const there = new Set(
     members.flatMap(({ member, bucket }) => (bucket === 'gone' || bucket === 'ending' ? [] : [member.id])),
   );

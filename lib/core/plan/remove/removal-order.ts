@@ -10,7 +10,8 @@ export const removalOrder = (
 ): readonly Classified[] => {
   const perZone = new Map<string, number>();
   for (const entry of candidates) perZone.set(zone(entry), (perZone.get(zone(entry)) ?? 0) + 1);
-  const classes = RANKS.map((rank) => candidates.filter((entry) => rankOf(entry) === rank));
+  const ranks = candidates.map(rankOf);
+  const classes = RANKS.map((rank) => candidates.filter((_, index) => ranks[index] === rank));
   return classes.flatMap((entries) => [
     ...fromFullestZone(
       entries.filter((entry) => first.has(entry)),

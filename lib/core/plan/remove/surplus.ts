@@ -61,7 +61,7 @@ const surplusCattle = (situation: Situation, present: readonly Classified[]): Su
       ),
     );
   const kept = Math.min(count, tagged.length) - removable.length;
-  const [guarded] = tagged.flatMap(({ protection }) => protection ?? []);
+  const guarded = tagged.find(({ protection }) => protection !== undefined)?.protection;
   if (kept > 0 && guarded !== undefined)
     undone.push(deferred(`destroy ${kept} more`, `${guarded.instance} is ${asideText(guarded)}`));
   if (count > tagged.length)
@@ -72,6 +72,7 @@ const surplusCattle = (situation: Situation, present: readonly Classified[]): Su
         { kind: 'tags-lost' },
       ),
     );
+  if (count === 0) return { wanted: [], undone };
   const wanted = removalOrder(removable, preferredForScaleIn(situation, removable))
     .slice(0, count)
     .map((entry) => ({

@@ -10,6 +10,7 @@ type Facts = Pick<Situation, 'members' | 'now'>;
 
 /** When rebalance recommendations are followed again; `undefined` while they are. Interruptions are always handled. */
 export const adviceResumesAt = ({ members, now }: Facts): Instant | undefined => {
+  if (!members.some(({ member }) => member.leavingBy?.kind === 'advice')) return undefined;
   const advised = members.flatMap(({ member: { launchedAt, leavingBy } }) =>
     leavingBy?.kind === 'advice' ? [{ launchedAt, at: leavingBy.at }] : [],
   );
