@@ -37,7 +37,7 @@ export const measureSweep: Measurement = {
           },
         ],
         notes: [
-          "The sweep: real SDK client, EC2 and store answered in process, their CPU included; reading EC2's XML is not (225 to 320 ms for 1,000 instances in the SDK).",
+          "The sweep: real SDK client, EC2 and store answered in process, their CPU included; reading EC2's XML is not.",
         ],
       };
     } finally {
