@@ -137,6 +137,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     random: cloud.random,
     isUp,
     isReachable: (id) => isUp(id) && isConnected(id),
+    bootsOf: (id) => machines.get(id)?.boots ?? 0,
     lossOf,
     parameters: ({ id, secretsKey }) => {
       const role = ec2.instance(id)?.instanceProfile ?? 'none';

@@ -25,6 +25,8 @@ export interface Site {
   isUp(id: string): boolean;
   /** Whether a machine is up and connected. */
   isReachable(id: string): boolean;
+  /** How often a machine has booted. */
+  bootsOf(id: string): number;
   /** How a machine was lost: `cut-off` from the network, its software `killed`, or its instance `gone`. */
   lossOf(id: string): Loss;
   /** Parameter Store, accessed with the machine's role. */

@@ -4,6 +4,8 @@ import { type AnswerDocument, DONE, type Site, type SoftwareModel, said } from '
 interface Failing {
   readonly failures: number;
   readonly at: number;
+  /** The last boot of the machine in which the check has passed. */
+  readonly passedIn?: number | undefined;
 }
 
 /**
@@ -14,17 +16,20 @@ export const vanillaModel = (site: Site): SoftwareModel => {
   let failing: Record<string, Failing> = {};
 
   const look: AnswerDocument = ({ id }, { Kind, Interval, Threshold }) => {
+    const { failures, at, passedIn }: Failing = failing[id] ?? { failures: 0, at: 0 };
+    const boot = site.bootsOf(id);
     if (site.isUp(id)) {
-      delete failing[id];
+      failing[id] = { failures: 0, at: 0, passedIn: boot };
+      if (failures > 0 || passedIn !== boot) site.changed();
       return said(['check passes 0']);
     }
-    const { failures, at } = failing[id] ?? { failures: 0, at: Number.NEGATIVE_INFINITY };
     const now = site.clock.now();
-    const counts = now - at >= Number(Interval) * 1000;
+    const counts = failures === 0 || now - at >= Number(Interval) * 1000;
     const next = counts ? { failures: failures + 1, at: now } : { failures, at };
-    failing[id] = next;
+    failing[id] = { ...next, passedIn };
     site.changed();
-    const verdict = next.failures >= Number(Threshold) ? 'fails' : 'passes';
+    const belowThreshold = passedIn === boot ? 'passes' : 'waits';
+    const verdict = next.failures >= Number(Threshold) ? 'fails' : belowThreshold;
     return said([`check ${verdict} ${next.failures} no answer to the ${Kind} check`]);
   };
 
@@ -34,7 +39,7 @@ export const vanillaModel = (site: Site): SoftwareModel => {
     boot: async () => {},
     settle: () => {},
     truth: () => [],
-    snapshot: () => failing,
+    snapshot: () => Object.fromEntries(Object.entries(failing).filter(([id]) => site.lossOf(id) !== 'gone')),
     restore: (state) => {
       failing = state as typeof failing;
     },
