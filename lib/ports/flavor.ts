@@ -60,6 +60,8 @@ export interface FlavorMember {
   readonly privateIp?: string;
   /** The member was launched from a config other than the one used for its health check. */
   readonly outdated?: true;
+  /** It has never been healthy, and did not pass the check of its own config. The sweep never sets this. */
+  readonly failedOwnCheck?: true;
   /** It has been healthy. The sweep reads no records, and never sets this. */
   readonly isEstablished?: true;
   /** Its instance is stopped or being terminated. */

@@ -94,6 +94,10 @@ export const bootingSince = ({ launchedAt, drawnAt = launchedAt }: Starts): Inst
 export const awaitsLargerVolume = ({ diskFault, state, reported }: InstanceRecord): boolean =>
   isFullVolume(diskFault) && state === 'running' && reported === undefined;
 
+/** The member has never been healthy, and the last answer to its rollout's checks said that it was not. */
+export const hasOnlyFailedChecks = ({ everHealthy, checks }: InstanceRecord): boolean =>
+  !everHealthy && checks?.healthy === 0 && checks.notHealthyAt !== undefined;
+
 export const isFromWarmPool = ({ drawn }: InstanceRecord): boolean => drawn === true;
 
 /** The member was restarted or returned from standby, at any time. */

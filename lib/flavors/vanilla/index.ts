@@ -47,7 +47,7 @@ export const vanilla: Flavor = {
     const { HealthCheck } = parsed(properties);
     const outputs = outputsOf(answer);
     return new Map(
-      members.map(({ id, outdated }) => {
+      members.map(({ id, outdated, failedOwnCheck }) => {
         const status = checks ? judgeStatus(checks.get(id), instancePlugin) : NOT_ASKED;
         if (HealthCheck === undefined || status.health === 'unhealthy') return [id, status];
         const error = outputs?.unstarted?.get(id);
@@ -55,8 +55,8 @@ export const vanilla: Flavor = {
           error === undefined
             ? judgeCheck(outputs?.byInstance.get(id), instancePlugin)
             : judgeUnstarted(error, HealthCheck);
-        // An outdated instance is not judged by a check that its own config may not have had.
-        return [id, outdated && check.health !== 'healthy' ? status : check];
+        // An outdated instance is not judged by a check that its own config may not have had, unless it never passed its own.
+        return [id, outdated && !failedOwnCheck && check.health !== 'healthy' ? status : check];
       }),
     );
   },

@@ -16,6 +16,18 @@ const settled = async (world: World, spec: ReturnType<typeof web>): Promise<read
   return world.members(ID).map(({ id }) => id);
 };
 
+/** Rolls out software that dies at once on each instance, until the first of them has been checked a few times. */
+const rollOutDeadSoftware = async (world: World): Promise<string> => {
+  await world.commit(web(2, { flavor: { HealthCheck, Tags: { release: 'dead' } } }));
+  const dead = () =>
+    world.members(ID).find(({ tags, state }) => tags.release === 'dead' && state === 'running');
+  await world.until('a new instance', () => dead() !== undefined);
+  const id = dead()?.id ?? '';
+  world.software().kill(id);
+  await world.advance(90);
+  return id;
+};
+
 export const ownChecks = () =>
   describe("a user's health check and stop command", () => {
     scenario(
@@ -49,6 +61,35 @@ export const ownChecks = () =>
         for (const id of members) world.software().reconnect(id);
         await world.settle(ID);
         expect(world.members(ID).map(({ id }) => id)).toEqual(members);
+      },
+      { models: true },
+    );
+
+    scenario(
+      'it does not verify a new instance whose check has never passed',
+      async (world) => {
+        await settled(world, web(2, { flavor: { HealthCheck } }));
+        const dead = await rollOutDeadSoftware(world);
+        const events = (await world.events(ID)).filter(({ instance }) => instance === dead);
+        expect(events.map(({ event }) => event)).toEqual(['instance.launched']);
+      },
+      { models: true },
+    );
+
+    scenario(
+      'it keeps the last working instance when a fix outdates one that never passed its check',
+      async (world) => {
+        await settled(world, web(2, { flavor: { HealthCheck } }));
+        await rollOutDeadSoftware(world);
+        await world.api('Group.StopUpdate', { ID });
+        await world.advance(5);
+        await world.commit(web(2, { flavor: { HealthCheck, Tags: { release: 'fix' } } }));
+        await world.until('two instances of the fix', () => {
+          const serving = world.members(ID).filter(({ id }) => world.software().serves(id));
+          expect(serving).not.toEqual([]);
+          return serving.filter(({ tags }) => tags.release === 'fix').length === 2;
+        });
+        await world.settle(ID);
       },
       { models: true },
     );

@@ -156,7 +156,7 @@ export const startSimulatedWorld = async (
       planes.one.table.groups.get(group)?.reported?.some(({ instance }) => instance === id) === true,
   );
   const configHashOf = (group: string) => planes.one.table.groups.get(group)?.configHash;
-  const software = softwareChecks({ story, models: machines, faults: scripted, configHashOf });
+  const software = softwareChecks({ story, models: machines, faults: scripted, configHashOf, exceptions });
   const truth = new Truth(cloud, machines, exceptions, software);
   let frozen: { readonly ms: number; readonly before?: string | undefined } = { ms: 0 };
   const beforeCall = async (operation: string) => {

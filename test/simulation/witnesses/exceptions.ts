@@ -7,6 +7,8 @@ export class Exceptions {
   readonly adopted = new Map<string, string>();
   /** Running instances whose `BeforeService` hook has no `done` on record. They are not in service. */
   readonly unprepared = new Set<string>();
+  /** Members that were never healthy, and failed the last check of their rollout. A commit does not put them in service. */
+  readonly failedOwnCheck = new Set<string>();
   /** Members that stood by, were in an evacuated or failing zone, or were named while silent, at some time. Their stand-ins may be launched after they are back. */
   readonly stoodBy = new Set<string>();
   /** Warm members whose termination was ordered while their start was open. They do not count against the ceiling. */
@@ -38,6 +40,7 @@ export class Exceptions {
 export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> = {
   adopted: ['the instances that the last commit or watch chose'],
   unprepared: ['is not in service until the answer `done` is on record'],
+  failedOwnCheck: ["unless it was never healthy and failed its rollout's last check"],
   stoodBy: [
     'the write that records the start of the standby also has the order of its stand-in',
     'each member in the zone gets a stand-in at once, beyond the maximum size',

@@ -163,8 +163,17 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       if (isWritten && field === 'serviceWait' && before === undefined) exceptions.unprepared.add(id);
       return isWritten;
     },
+    putChecks: async (group, id, checks, before) => {
+      const isWritten = await store.putChecks(group, id, checks, before);
+      if (!isWritten) return false;
+      if (checks.healthy > 0) exceptions.failedOwnCheck.delete(id);
+      else if (checks.notHealthyAt !== undefined && !table.instances.get(group)?.get(id)?.value.everHealthy)
+        exceptions.failedOwnCheck.add(id);
+      return true;
+    },
     putInstances: async (group, records, fence) => {
       for (const { id } of records.filter(({ everHealthy }) => everHealthy)) {
+        exceptions.failedOwnCheck.delete(id);
         truth.lookAt(id);
         for (const volume of truth.disksOf(id)) exceptions.servedWith.add(volume);
         if (hasTimedOut(parts, group, id)) exceptions.unprepared.delete(id);

@@ -2,6 +2,7 @@ import type { InstanceSight } from '../../../lib/local/ec2/index.js';
 import type { ScriptedFaults } from '../../../lib/local/faults/faults.js';
 import type { Models } from '../../../lib/local/models/index.js';
 import type { Story } from '../generators/story.js';
+import type { Exceptions } from './exceptions.js';
 
 /** Whether a running instance passes its checks; `undefined` in a group whose health only EC2 or a cluster decides. */
 export type SoftwareCheck = (sight: InstanceSight, group: string) => boolean | undefined;
@@ -11,10 +12,11 @@ interface Parts {
   readonly models: Models | undefined;
   readonly faults: ScriptedFaults;
   readonly configHashOf: (group: string) => string | undefined;
+  readonly exceptions: Exceptions;
 }
 
 /** The health of `vanilla` with a `HealthCheck`, of `containerd`, and of both, by docs/reference/flavors.md. */
-export const softwareChecks = ({ story, models, faults, configHashOf }: Parts): SoftwareCheck => {
+export const softwareChecks = ({ story, models, faults, configHashOf, exceptions }: Parts): SoftwareCheck => {
   const flavors = new Map<string, string>();
   for (const step of story.steps)
     if ('wanted' in step) flavors.set(step.group, JSON.stringify(step.wanted.keys?.Flavor ?? {}));
@@ -27,7 +29,10 @@ export const softwareChecks = ({ story, models, faults, configHashOf }: Parts): 
     if (checks.instance === 'impaired') return false;
     const isFull = faults.list().some(({ rule }) => rule.kind === 'root-disk-full' && rule.instance === id);
     // An outdated instance that fails the check is judged by EC2's status checks.
-    const isExcused = tags['infrakit.config.hash'] !== configHashOf(group) && checks.instance === 'ok';
+    const isExcused =
+      tags['infrakit.config.hash'] !== configHashOf(group) &&
+      checks.instance === 'ok' &&
+      !exceptions.failedOwnCheck.has(id);
     return (runs && !isFull) || (isExcused && (runs || !hasTask));
   };
 };
