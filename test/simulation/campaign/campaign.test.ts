@@ -29,10 +29,23 @@ describe('a campaign', () => {
     appendFileSync(campaign.file, '{"commit":"aa');
     expect((await runCampaign(campaign, [play, play])).left).toBe(0);
     const { results } = await runCampaign(campaign, [play]);
-    expect(seeds).toEqual(Array.from({ length: campaign.stories }, (_, index) => 100 + index));
+    expect(seeds.toSorted()).toEqual(Array.from({ length: campaign.stories }, (_, index) => 100 + index));
     expect(reportOf(results)).toEqual(
       expect.arrayContaining(['mixed    2 failed of 2', 'leader   0 failed of 2', 'plugins  0 failed of 2']),
     );
+  });
+
+  it('gives each mode consecutive seeds, because generators choose features by their remainders', async () => {
+    const { results } = await runCampaign({ ...campaignOf('ranges'), stories: 5, modes: ['keys', 'plain'] }, [
+      passes,
+    ]);
+    expect(results.map(({ mode, seed }) => `${mode} ${seed}`)).toEqual([
+      'keys 100',
+      'plain 103',
+      'keys 101',
+      'plain 104',
+      'keys 102',
+    ]);
   });
 
   it('refuses a file of another commit, and leaves a file of another kind unchanged', async () => {

@@ -1,5 +1,5 @@
 import { appendFileSync, existsSync, readFileSync, truncateSync } from 'node:fs';
-import { type Choice, commandOf, MODES } from './modes.js';
+import { type Choice, commandOf, MODES, type Mode } from './modes.js';
 
 /** A finished story: one line of a campaign's file. */
 export interface Result extends Choice {
@@ -12,17 +12,25 @@ export interface Campaign {
   readonly commit: string;
   readonly from: number;
   readonly stories: number;
+  /** All modes by default. */
+  readonly modes?: readonly Mode[];
 }
 
 /** Plays a story. Resolves to why it failed, or to `undefined` if it passed. */
 export type Player = (choice: Choice) => Promise<string | undefined>;
 
-/** The modes take turns, so that any part of a campaign covers them evenly. Each story has a seed of its own. */
-const choicesOf = ({ from, stories }: Campaign): readonly Choice[] =>
-  Array.from({ length: stories }, (_, index) => from + index).map((seed) => ({
-    mode: MODES[seed % MODES.length] ?? 'plain',
-    seed,
-  }));
+/**
+ * The modes take turns, so that any part of a campaign covers them evenly. Each mode has its own range of consecutive seeds: generators
+ * choose features by a seed's remainder, so every eighth seed would never reach some of them.
+ */
+const choicesOf = ({ from, stories, modes = MODES }: Campaign): readonly Choice[] => {
+  const turns = Math.ceil(stories / modes.length);
+  return Array.from({ length: turns }, (_, turn) =>
+    modes.map((mode, index) => ({ mode, seed: from + index * turns + turn })),
+  )
+    .flat()
+    .slice(0, stories);
+};
 
 /** Reads the finished stories, and removes a last line that was cut off. Throws if any is of another commit. */
 const resume = ({ file, commit }: Campaign): Result[] => {
@@ -50,8 +58,8 @@ export const runCampaign = async (
   { most = campaign.stories, onResult }: { most?: number; onResult?: (all: readonly Result[]) => void } = {},
 ): Promise<{ readonly results: readonly Result[]; readonly left: number }> => {
   const results = resume(campaign);
-  const done = new Set(results.map(({ seed }) => seed));
-  const open = choicesOf(campaign).filter(({ seed }) => !done.has(seed));
+  const done = new Set(results.map(commandOf));
+  const open = choicesOf(campaign).filter((choice) => !done.has(commandOf(choice)));
   const part = open.slice(0, most);
   const queue = part.values();
   await Promise.all(

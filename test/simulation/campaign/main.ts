@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { withBundled } from '../runner/bundled.js';
 import { forkedPlayer } from './forked-player.js';
 import { failedOf, type Result, reportOf, runCampaign } from './ledger.js';
+import { MODES, type Mode } from './modes.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const git = (...args: string[]): string => execFileSync('git', args, { encoding: 'utf8' }).trim();
@@ -19,6 +20,7 @@ const command: Command = new Command('npm run simulate:campaign --')
   .description('Plays stories of all modes at one commit. The same command continues where it stopped.')
   .requiredOption('--stories <count>', 'the total number of stories', wholeNumber(1, 1e6))
   .requiredOption('--from <seed>', 'the first seed', wholeNumber(1, 2 ** 31))
+  .addOption(new Option('--modes <names...>', 'play only these modes').choices(MODES))
   .option('--file <path>', 'where the finished stories are recorded', 'campaign.jsonl')
   .option('--part <count>', 'stop after this many stories; 0 only reports', wholeNumber(0, 1e6))
   .option('--workers <count>', 'the number of processes', wholeNumber(1, 256), availableParallelism())
@@ -26,6 +28,7 @@ const command: Command = new Command('npm run simulate:campaign --')
 const { part, workers, ...chosen } = command.opts<{
   stories: number;
   from: number;
+  modes?: Mode[];
   file: string;
   part?: number;
   workers: number;
