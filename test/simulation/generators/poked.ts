@@ -13,7 +13,8 @@ export const pokedStoryOf = (seed: number): Story => {
     const steps = unseenEnd(luck);
     return { seed, skewMs: 0, lagMs: lagOf(steps), models: false, pokes: true, steps };
   }
-  const story = (seed % 2 === 0 ? mixedStoryOf : storyOf)(seed);
+  // The story has a seed of its own: the remainders that are used up here choose features there.
+  const story = (seed % 2 === 0 ? mixedStoryOf : storyOf)(luck.from(1, 2 ** 30));
   const times = story.steps.map(({ at }) => at);
   const pauses = [luck.one(times), luck.one(times), Math.max(...times) - 1];
   const steps = story.steps.map((step) => ({
