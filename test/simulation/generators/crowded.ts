@@ -11,7 +11,8 @@ const COMMON: ReadonlySet<string> = new Set(['web', 'api', 'db', 'disks', 'late'
 const FOUNDED_MS = 150_000;
 const LONGEST_FAULT_MS = 1_000_000;
 
-const COMMANDS = [
+/** The commands that take only a group. */
+export const COMMANDS = [
   'stop-update',
   'resume',
   'rollback',

@@ -1,4 +1,5 @@
 import { seededRandom } from '../../../../lib/local/seeded-random.js';
+import { COMMANDS } from '../crowded.js';
 import { type Dice, dice } from '../dice.js';
 import { faultsOf } from '../faults.js';
 import { lagOf, temperOf } from '../plain.js';
@@ -102,16 +103,6 @@ const rollsOf = (luck: Dice, { wanted: first, partner, needsSignatures }: Scene)
   };
 };
 
-const COMMANDS = [
-  'stop-update',
-  'resume',
-  'rollback',
-  'restart',
-  'freeze',
-  'thaw',
-  'unwatch',
-  'watch',
-] as const;
 const FAILURES = ['terminate', 'terminate', 'stop', 'start', 'impair', 'heal', 'interrupt', 'untag'] as const;
 const ON_MODELS = ['kill-software', 'cut-off', 'reconnect'] as const;
 
