@@ -19,6 +19,8 @@ export interface ClusterMember {
   readonly leader: boolean;
   /** It is copying the data or catching up, and is not reachable yet. */
   readonly copying?: true;
+  /** A recovery has left it out. It may follow the new leader, but is never confirmed as the leader itself. */
+  readonly leftOut?: true;
 }
 
 /** A cluster's state as its own members report it. */

@@ -42,14 +42,19 @@ const healthyIn = ({ members }: Situation, listed: readonly ClusterMember[]): re
     ({ member, service }) => service === 'yes' && listed.some((it) => it.reachable && runsOn(member, it)),
   );
 
-/** The software may hand over to any replica that it lists as healthy, also to one that a recovery has left out. */
+/**
+ * The software may hand over to any replica that it lists as healthy, also to one that a recovery has left out. Such a replica counts
+ * as booting while a rollout still checks it.
+ */
 const unfitHeir = ({ members }: Situation, listed: readonly ClusterMember[], leader: Classified) =>
   members.find(
     (other) =>
       other !== leader &&
-      other.bucket === 'unhealthy' &&
+      isStaying(other) &&
       !other.member.untagged &&
-      listed.some((it) => it.reachable && runsOn(other.member, it)),
+      listed.some(
+        (it) => it.reachable && runsOn(other.member, it) && (it.leftOut || other.bucket === 'unhealthy'),
+      ),
   );
 
 const onlyCopy = (situation: Situation, entry: Classified): Blocker | undefined => {

@@ -30,7 +30,12 @@ export type HasRoom = (answers: readonly Answer[], members: readonly ClusterMemb
 
 /** The view from the usable lists. */
 export function readView(answers: readonly Answer[], declared: readonly string[], mayJoin: HasRoom) {
-  const members = merged(usableLists(answers));
+  const members = merged(usableLists(answers)).map(
+    (entry): ClusterMember =>
+      answers.some(({ stage, address }) => stage === 'abandoned' && address === entry.address)
+        ? { ...entry, leftOut: true }
+        : entry,
+  );
   const entryAt = (address: string) => members.find((it) => it.address === address);
   const joining = wantedIn(answers, declared).filter(({ address }) => entryAt(address) === undefined);
   const next = mayJoin(answers, members) ? firstOf(joining) : {};

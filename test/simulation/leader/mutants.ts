@@ -59,6 +59,14 @@ export const LEADER_MUTANTS: readonly LeaderMutant[] = [
     seed: 20_401_223,
   },
   {
+    name: 'overlook a left-out replica that a rollout still checks',
+    file: 'lib/core/plan/leader-quorum.ts',
+    find: 'it.leftOut || ',
+    replace: '',
+    rule: 'repair',
+    seed: 43_035_013,
+  },
+  {
     name: 'ignore Keep',
     file: 'lib/core/plan/leader-quorum.ts',
     find: 'others.length < keep',
