@@ -61,7 +61,8 @@ const noteLeaving = async (
         }
       : { kind: 'advice', at: news.time, reason: 'rebalance recommendation: a spot interruption is likely' };
   if (record.leavingBy?.kind === 'interruption') return;
-  await runtime.store.setLeaving(group, record.id, leaving);
+  // The first recommendation keeps its time, which says how soon after the launch it came.
+  if (record.leavingBy?.kind !== leaving.kind) await runtime.store.setLeaving(group, record.id, leaving);
   const event = groupEvent(news.time, 'instance.leaving', group, leaving.reason, { instance: record.id });
   await publishEvents(runtime, [event]);
 };
