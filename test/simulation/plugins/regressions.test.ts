@@ -26,3 +26,9 @@ it("never destroys another user's instance that gets the ID of a member which on
   // That member was vm-003.
   expect(lines.join('\n')).not.toContain('Instance.Destroy vm-003');
 });
+
+it('accepts that a named member is destroyed by its ID when the only pass that listed it has crashed', async () => {
+  const { violations, lines } = await runStory(pluginStoryOf(43_030_122));
+  expect(violations).toEqual([]);
+  expect(lines.join('\n')).toContain('Instance.Destroy vm-008');
+});

@@ -96,6 +96,7 @@ const startWorld = async (story: PluginStory) => {
     const isWrite = method === 'update' || method === 'putInstances';
     if (invocation === undefined || !isWrite || crash.writesLeft-- !== 1) return next();
     if (crash.after) await next();
+    witness.crashed();
     kill(invocation, 'crashed');
     throw new KilledError(invocation);
   });

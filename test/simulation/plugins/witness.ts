@@ -46,6 +46,8 @@ export const pluginWitness = (
   /** By token: the calls that may have created an instance. */
   const sent = new Map<string, { readonly at: number; outcome: 'named' | 'error' | 'unanswered' }>();
   const everShown = new Set<string>();
+  /** The IDs that a list has shown for the first time in the running pass. */
+  const justShown = new Set<string>();
   const accepted = new Set<string>();
   /** Members that a person has named. */
   const named = new Set<string>();
@@ -102,7 +104,10 @@ export const pluginWitness = (
       ({ Tags }) => Tags['holdfast.stack'] === STACK && Tags[ORDER_TAG],
     );
     shown = isValid ? own.map(({ ID }) => ID) : undefined;
-    for (const id of isValid ? [...(shown ?? []), ...Gone] : []) everShown.add(id);
+    for (const id of isValid ? [...(shown ?? []), ...Gone] : []) {
+      if (!everShown.has(id)) justShown.add(id);
+      everShown.add(id);
+    }
   };
 
   const afterProvision = ({ Token = '' }: PluginCall['params'], response: Response) => {
@@ -187,13 +192,20 @@ export const pluginWitness = (
       if (method === 'Instance.Provision') afterProvision(params, response);
       if (method === 'Instance.Destroy' && response?.result) accepted.add(params.Instance);
     },
-    wroteGroup: ({ orders }: GroupRecord) => {
+    wroteGroup: ({ orders, lease }: GroupRecord) => {
+      if (lease === undefined) justShown.clear();
       const open: readonly string[] = orders.flatMap(({ kind, id }) => (kind === 'launch' ? id : []));
       if (open.some((token) => !launches.includes(token))) ordered();
       for (const token of launches) if (!open.includes(token)) closed(token);
       launches = open;
     },
     recorded,
+    /** A pass that dies before it stores what a list has shown leaves no trace of that list. */
+    crashed: () => {
+      for (const { provider, unlisted } of records.values())
+        if (unlisted && provider && justShown.has(provider.id)) everShown.delete(provider.id);
+      justShown.clear();
+    },
     declared: (count: number) => {
       largest = Math.max(largest, count);
     },
