@@ -124,11 +124,12 @@ export const witnessReclaims = (parts: Parts) => {
   const { cloud, faults, story, startedAt, planes, truth, check, skip } = parts;
   const operated = story.steps.filter((step) => OPERATIONS.has(step.do)).map(({ at }) => startedAt + at);
   let troubledAt = startedAt;
+  let spotShortAt = startedAt;
   const frozenAt = new Map<string, number>();
   const look = () => {
-    // Room for Spot may be gone: on-demand has some.
     const isTrouble = faults.list().some(({ rule }) => !('market' in rule && rule.market === 'spot'));
     if (isTrouble) troubledAt = cloud.clock.now();
+    else if (faults.list().length > 0) spotShortAt = cloud.clock.now();
     for (const { stack, table } of Object.values(planes))
       for (const { id, freeze, fleetFreeze } of table.groups.values())
         if (freeze ?? fleetFreeze) frozenAt.set(`${stack} ${id}`, cloud.clock.now());
@@ -171,7 +172,10 @@ export const witnessReclaims = (parts: Parts) => {
     const now = cloud.clock.now();
     const properties = propertiesOf(table, group);
     const lately = [troubledAt, group.history[0]?.at ?? 0, ...operated.filter((at) => at <= now)];
-    if (Object(properties).Spot === undefined) return;
+    const { Spot } = Object(properties);
+    if (Spot === undefined) return;
+    // A shortage of Spot excuses only a group whose document limits its on-demand stand-ins.
+    if ((Spot.Fallback ?? true) !== true) lately.push(spotShortAt, ...truth.reclaimedBoots.values());
     if (now - Math.max(...lately, frozenAt.get(`${stack} ${id}`) ?? 0) < CALM_MS) return skip('notice');
     const serving = truth.members(stack, id).filter((member) => truth.isAvailable(member.id)).length;
     const floor = Math.min(
