@@ -44,7 +44,10 @@ export const rolloutPace = (situation: Situation, open: readonly Classified[], p
   // Every place without an outdated member holds, or will hold, an up-to-date one. Up-to-date members that leave a zone count too, as
   // they do for launches: otherwise a place is freed that only the steady revision may fill, again and again.
   const moving = members.filter((entry) => !entry.outdated && zones.leaving.has(entry.member.id)).length;
-  const allowed = roll.cap - (size - outdatedOf(situation, progress).length - roll.outdatedOnOrder) - moving;
+  // The stand-ins for a failing zone are additional places, for the same reason.
+  const places = size + Math.min(situation.failingZone?.uncounted.size ?? 0, Math.max(0, shown - size));
+  const allowed =
+    roll.cap - (places - outdatedOf(situation, progress).length - roll.outdatedOnOrder) - moving;
   const idle = open.filter((entry) => rankOf(entry) < SERVING).length;
   const atOnce = Math.max(1, budget.maxUnavailable + budget.ceiling - size);
   const most = Math.min(allowed, idle + atOnce);
