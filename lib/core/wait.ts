@@ -32,7 +32,7 @@ export const WAIT_REASONS = {
   'untried-image': {},
   'logical-id': {},
   'volume-full': {},
-  'volume-cooldown': {},
+  'volume-cooldown': { polled: true },
   volume: { polled: true },
   unlisted: { polled: true },
   'scale-in-step': { polled: true },

@@ -212,6 +212,8 @@ describe('planGroup with volumes', () => {
       wanted: [],
       why: 'deferred: EC2 is changing it',
     });
+    const serving = running({ everHealthy: true, health: 'healthy', disks: { since: NOON - HOUR } });
+    expect(plan(busy, [held], [serving], { ...DATA, sizeGib: 200 }).lookAgainAt).toBe(NOON + MINUTE);
   });
 
   it('does nothing to volumes of a frozen group', () => {
