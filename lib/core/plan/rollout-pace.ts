@@ -32,15 +32,15 @@ export const waitingOf = (
   if (roll === undefined) return undefined;
   const { rollout } = roll;
   if (!isRolling(rollout)) return { pace: { next: 'end', seconds: 0 }, waitsFor: '' };
-  const until = (time: Instant, waitsFor: string, longest: number): Waiting => ({
-    pace: { next: 'wait', seconds: seconds(Math.min(time - now, longest)) },
-    waitsFor,
-    until: time,
-  });
   const look = (milliseconds: number, waitsFor: string): Waiting => ({
     pace: { next: 'wait', seconds: seconds(milliseconds) },
     waitsFor,
   });
+  // No timer: the state machine waits. Work can outlast its deadline, as a drain does during a hook, and is polled then.
+  const until = (time: Instant, waitsFor: string, longest: number): Waiting =>
+    reached(untimed(situation.now), time)
+      ? look(Math.min(ORDER_MS, longest), waitsFor)
+      : { ...look(Math.min(time - now, longest), waitsFor), until: time };
   const freeze = freezeInForce(group, situation.now);
   if (freeze !== undefined) return look(HELD_MS, `frozen: ${freeze.reason}`);
   const proving = situation.members.filter((entry) => entry.proving && entry.bucket === 'booting');
@@ -103,10 +103,11 @@ export const waitingOf = (
     waits.find(({ quiet }) => !quiet) ??
     waits.find((it) => it.work.cause === 'rollout' && hasBegun(it)) ??
     stalledBy(situation, waits);
-  return look(
-    held === undefined ? ORDER_MS : LOOK_MS,
-    held === undefined ? 'the next observation' : `${held.what}: ${held.why}`,
-  );
+  if (held !== undefined) return look(LOOK_MS, `${held.what}: ${held.why}`);
+  const silent = inBucket(situation, 'unknown').find(({ pastGrace }) => pastGrace);
+  return silent === undefined
+    ? look(ORDER_MS, 'the next observation')
+    : look(LOOK_MS, `${silent.member.id}, whose health is unknown`);
 };
 
 /** Whether the rollout of a group with `Scaling` replaces nothing for now, so that it does not keep the group from scaling in. */

@@ -172,6 +172,20 @@ describe('a rollout waits', () => {
     expect(waits(0)).toEqual({ next: 'wait', seconds: 2, waitsFor: '1 to be drained', until: NOON + MINUTE });
     expect(waits(MINUTE).seconds).toBe(20);
     expect(waits(HOUR).seconds).toBe(30);
+    const overdue = { orders: drain(HOUR).orders.map((order) => ({ ...order, deadline: NOON })) };
+    expect(pace(members, {}, { group: overdue })).toEqual({
+      next: 'wait',
+      seconds: 5,
+      waitsFor: '1 to be drained',
+    });
+  });
+
+  it('for an up-to-date member whose health stays unknown, which it names', () => {
+    const silent = fresh('i-3', { health: 'unknown', healthSince: NOON - HOUR });
+    expect(pace([old('i-1'), old('i-2'), silent], { phase: 'canary' })).toMatchObject({
+      seconds: 60,
+      waitsFor: 'i-3, whose health is unknown',
+    });
   });
 
   it('for the answer to a hook, also after the hook was extended', () => {
