@@ -62,6 +62,8 @@ export interface FlavorMember {
   readonly outdated?: true;
   /** It has never been healthy, and did not pass the check of its own config. The sweep never sets this. */
   readonly failedOwnCheck?: true;
+  /** Its last health check did not find it healthy. The sweep never sets this. */
+  readonly wasNotHealthy?: true;
   /** It has been healthy. The sweep reads no records, and never sets this. */
   readonly isEstablished?: true;
   /** Its instance is stopped or being terminated. */

@@ -4,7 +4,7 @@ import type { EndingCertificate } from '../../core/cluster/certificate.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { CurrentMembers } from '../../core/cluster/current-members.js';
 import { type HealthReport, type InstanceRecord, isUp } from '../../core/member/instance.js';
-import { hasOnlyFailedChecks } from '../../core/member/standing.js';
+import { hasOnlyFailedChecks, wasLastHealthy } from '../../core/member/standing.js';
 import { withUnstartedCheck } from '../../core/member/unstarted-checks.js';
 import type { Pins, Revision } from '../../core/spec/group-spec.js';
 import type {
@@ -225,6 +225,7 @@ export const asMemberOf =
     id: record.id,
     ...(record.configHash === spec.configHash ? {} : { outdated: true }),
     ...(hasOnlyFailedChecks(record) ? { failedOwnCheck: true } : {}),
+    ...(wasLastHealthy(record) ? {} : { wasNotHealthy: true }),
     ...(record.everHealthy ? { isEstablished: true } : {}),
     ...(record.unstarted === undefined ? {} : { unstarted: record.unstarted }),
     ...(isUp(record.state) ? {} : { isDown: true }),

@@ -98,6 +98,10 @@ export const awaitsLargerVolume = ({ diskFault, state, reported }: InstanceRecor
 export const hasOnlyFailedChecks = ({ everHealthy, checks }: InstanceRecord): boolean =>
   !everHealthy && checks?.healthy === 0 && checks.notHealthyAt !== undefined;
 
+/** The last health check, of a pass or of the member's rollout, found it healthy. */
+export const wasLastHealthy = ({ health, checks }: InstanceRecord): boolean =>
+  health === 'healthy' || (checks?.healthy ?? 0) > 0;
+
 export const isFromWarmPool = ({ drawn }: InstanceRecord): boolean => drawn === true;
 
 /** The member was restarted or returned from standby, at any time. */
@@ -181,7 +185,7 @@ export const serviceOf = (member: InstanceRecord, now: Now, proving = false): Se
     return health === 'healthy' && isShown ? 'yes' : 'maybe';
   }
   if (!mayRun(member) || isWaiting(member.serviceWait)) return 'no';
-  if (health === 'healthy' || (checks?.healthy ?? 0) > 0) return 'maybe';
+  if (wasLastHealthy(member)) return 'maybe';
   // The execution that checks new members may be dead, and the member healthy by now.
   const idleAt = Math.max(bootingSince(member), checks?.notHealthyAt ?? 0);
   // No timer: the doubt only makes a removal more cautious.

@@ -47,13 +47,13 @@ export const vanilla: Flavor = {
     const { HealthCheck } = parsed(properties);
     const outputs = outputsOf(answer);
     return new Map(
-      members.map(({ id, outdated, failedOwnCheck }) => {
+      members.map(({ id, outdated, failedOwnCheck, wasNotHealthy }) => {
         const status = checks ? judgeStatus(checks.get(id), instancePlugin) : NOT_ASKED;
         if (HealthCheck === undefined || status.health === 'unhealthy') return [id, status];
         const error = outputs?.unstarted?.get(id);
         const check =
           error === undefined
-            ? judgeCheck(outputs?.byInstance.get(id), instancePlugin)
+            ? judgeCheck(outputs?.byInstance.get(id), instancePlugin, wasNotHealthy)
             : judgeUnstarted(error, HealthCheck);
         // An outdated instance is not judged by a check that its own config may not have had, unless it never passed its own.
         return [id, outdated && !failedOwnCheck && check.health !== 'healthy' ? status : check];

@@ -51,7 +51,11 @@ const LOOK = /^check (passes|fails|waits) (\d{1,9})(?: ([^\n]*))?\nend 1\n?$/;
  * Interprets a node's own health check. A missing answer never causes a termination, even of an instance that was never
  * healthy, because the fault may be in the agent, the role or the network.
  */
-export const judgeCheck = (output: NodeOutput | undefined, channel = 'Systems Manager'): HealthReport => {
+export const judgeCheck = (
+  output: NodeOutput | undefined,
+  channel = 'Systems Manager',
+  wasNotHealthy = false,
+): HealthReport => {
   const nothing = (reason: string): HealthReport => ({ health: 'unknown', reason, unanswered: true });
   if (output === undefined)
     return nothing(`the health check got no answer: ${channel} does not reach the node`);
@@ -62,9 +66,11 @@ export const judgeCheck = (output: NodeOutput | undefined, channel = 'Systems Ma
   if (verdict === 'fails')
     return { health: 'unhealthy', reason: `the health check failed ${times(failures)}${why}` };
   if (verdict === 'waits') return { health: 'unknown', reason: `the health check has not passed yet${why}` };
+  if (failures === '0') return { health: 'healthy', reason: 'the health check passes' };
+  // A failure below the threshold keeps an instance healthy, but never makes it healthy.
   return {
-    health: 'healthy',
-    reason: failures === '0' ? 'the health check passes' : `the health check failed ${times(failures)}${why}`,
+    health: wasNotHealthy ? 'unknown' : 'healthy',
+    reason: `the health check failed ${times(failures)}${why}`,
   };
 };
 
