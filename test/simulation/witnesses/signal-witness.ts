@@ -65,6 +65,8 @@ export interface Resize {
   readonly before: GroupRecord;
   readonly was: number;
   readonly is: number;
+  /** A lower `Max` forced the previous size. A commit may have removed its schedule since. */
+  readonly wasCapped: boolean;
   /** The largest size that the group has had. */
   readonly largest: number;
   readonly what: string;
@@ -87,14 +89,8 @@ export const witnessResizes = ({ signals, trouble, now, check, skip }: Parts): (
       ? []
       : signals.load.between(at - memoryOf(track) - PASS_MS, at).map((value) => taken(track, value));
 
-  const checkGrowth = ({ properties, before, was, is, largest, what }: Resize): void => {
-    const {
-      Track: [track] = [],
-      Rules: [adds] = [],
-      Fallback,
-      Every,
-      Schedules,
-    } = Object(properties).Scaling;
+  const checkGrowth = ({ properties, before, was, is, wasCapped, largest, what }: Resize): void => {
+    const { Track: [track] = [], Rules: [adds] = [], Fallback, Every } = Object(properties).Scaling;
     const loads = loadsAt(track, now());
     const needed = Math.ceil(Math.max(0, ...loads.map((value) => value ?? 0)) / PER_INSTANCE);
     const byLoad = needed > was && is <= Math.max(needed, Math.ceil(was * 1.2), largest);
@@ -110,7 +106,7 @@ export const witnessResizes = ({ signals, trouble, now, check, skip }: Parts): (
       !trouble.isCalm;
     // The size that an alarm has added still holds when a schedule's lower `Max` ends (docs/tasks/scaling.md#by-alarms).
     const wasRaised = adds !== undefined && signals.alarm(adds.Alarm).between(0, now()).includes('ALARM');
-    const returns = wasRaised && track !== undefined && was === Schedules?.[0].Max && is <= largest;
+    const returns = wasRaised && track !== undefined && wasCapped && is <= largest;
     check(
       'growth',
       byLoad || byFallback || returns || (byAlarm && hasCooled),

@@ -57,6 +57,8 @@ export const witnessSizes = (parts: SizeWitnessParts): SizeWitness => {
 
   /** The largest size that each group has had. */
   const largest = new Map<string, number>();
+  /** Groups whose last change of size was forced by a lower `Max`. */
+  const capped = new Set<string>();
   /** When a rollout last chose a member of each group for replacement. */
   const replacedAt = new Map<string, number>();
   const remember = (group: string): readonly Reading[] => {
@@ -90,9 +92,11 @@ export const witnessSizes = (parts: SizeWitnessParts): SizeWitness => {
     const isKept =
       is >= Math.min(before.scaled?.size ?? 0, soonMinOf(properties)) || isHeldAt(before, is, limits);
     check('limits', isKept, () => `${what}; a schedule needs them again`);
+    const wasCapped = capped.delete(before.id);
+    if (is < was && limits.some(({ max }) => is === max)) capped.add(before.id);
     if (limits.some((limit) => is === within(was, limit)) || isHeldAt(before, is, limits)) return;
     if (followsSignals(properties)) {
-      checkResize({ properties, before, was, is, largest: largest.get(before.id) ?? 0, what });
+      checkResize({ properties, before, was, is, wasCapped, largest: largest.get(before.id) ?? 0, what });
       return;
     }
     const [{ PerInstance }] = Scaling.Track;
