@@ -150,8 +150,10 @@ export const witnessReclaims = (parts: Parts) => {
         ?.table.groups.get(id) ?? {};
     const ending = new Set<string>(orders.filter(terminatesInstance).map((order) => order.instance));
     const isLostPet = (member: string) => 'infrakit.logical_id' in tags && truth.taken.has(member);
+    // A member that was warned while it booted is never put in service.
     const kept = truth
       .members(stack, id)
+      .filter((it) => keepable.get(it.id)?.includes(it.id) ?? true)
       .filter(
         (it) =>
           truth.isAvailable(it.id) && !isLostPet(it.id) && (!ending.has(it.id) || truth.taken.has(it.id)),
