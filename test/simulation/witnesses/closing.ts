@@ -15,6 +15,7 @@ import { checkJointCommits } from './commit-witness.js';
 import { missingExtras } from './node-witness.js';
 import { checkHistory, whyDown } from './revision-witness.js';
 import { currentLoad, followsSignals } from './signal-witness.js';
+import { SKEW_MS } from './trouble.js';
 import { isUnordered } from './truth.js';
 import { wrongPool } from './warm-witness.js';
 
@@ -64,6 +65,8 @@ export const close = async (world: SimulatedWorld): Promise<void> => {
   for (let quiet = 0; quiet < (keepsAny ? UP_LOOKS : QUIET_LOOKS); ) {
     await clock.advance(MINUTE_MS / 2);
     if (world.violations.length > 0) return;
+    // A closing commit can adopt, too.
+    findChecksAgain(world);
     freeAddresses(world);
     terminateRetained(world);
     const open = await whatIsOpen(world);
@@ -153,8 +156,11 @@ const checkTagsInPlace = async (world: SimulatedWorld): Promise<void> => {
   await world.clock.advance(6 * MINUTE_MS);
   for (const plane of Object.values(world.planes))
     for (const group of plane.table.groups.values()) {
+      // The next sweep wakes a group whose freeze has expired.
       const isFrozen = [group.freeze, group.fleetFreeze].some(
-        (it) => it !== undefined && world.clock.now() < (it.until ?? Number.POSITIVE_INFINITY),
+        (it) =>
+          it !== undefined &&
+          world.clock.now() < (it.until ?? Number.POSITIVE_INFINITY) + MINUTE_MS + SKEW_MS,
       );
       if (group.watch !== 'watched' || isFrozen) continue;
       const wrong = wronglyTagged(world, plane, group);
@@ -259,6 +265,7 @@ const insist = async (
   note(`> ${method} ${JSON.stringify(params)}`);
   for (let tries = 0; tries < 10; tries += 1) {
     let answer: string | undefined;
+    world.stepsDone += 1;
     void clock
       .run(() => world.ask(plane, method, params, world.story.needsSignatures && 'template'), 'user')
       .then((response) => {
