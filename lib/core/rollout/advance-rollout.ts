@@ -110,7 +110,7 @@ const into = (rollout: Rollout, phase: RolloutPhase, now: Now, waitSeconds?: num
 
 /** Returns the same object when the rollout stays in its phase. */
 const passPhase = (rollout: Rollout, input: AdvanceInput): Rollout => {
-  const { facts, now, spec } = input;
+  const { now, spec } = input;
   if (!isRolling(rollout)) return rollout;
   if (rollout.opportunistic) return passOpportunistic(rollout, input);
   const isOver = reached(now, rollout.waitUntil ?? 0);
@@ -118,13 +118,14 @@ const passPhase = (rollout: Rollout, input: AdvanceInput): Rollout => {
     case 'canary': {
       // Without an instance, bakes and checkpoints have nothing to watch.
       if (input.untried && input.size === 0) return isRolled(input) ? succeeded(rollout, input) : rollout;
-      if (facts.proved < canarySize(rollout, input)) return rollout;
+      const own = withoutAdopted(input);
+      if (own.facts.proved < canarySize(rollout, own)) return rollout;
       const bake = rollout.isRollback ? 0 : (spec.updating.canary?.bakeSeconds ?? 0);
       if (bake === 0) return into(rollout, 'rolling', now);
-      return { ...into(rollout, 'canary-bake', now, bake), canaries: canarySize(rollout, input) };
+      return { ...into(rollout, 'canary-bake', now, bake), canaries: canarySize(rollout, own) };
     }
     case 'canary-bake':
-      if (hasLostCanary(rollout, input)) return into(rollout, 'canary', now);
+      if (hasLostCanary(rollout, withoutAdopted(input))) return into(rollout, 'canary', now);
       return isOver ? into(rollout, 'rolling', now) : rollout;
     case 'rolling':
       return passRolling(rollout, input);
@@ -141,6 +142,19 @@ const passPhase = (rollout: Rollout, input: AdvanceInput): Rollout => {
 /** The rollout is over when the revision is tried, or when the group no longer needs the instance that was to try it. */
 const passOpportunistic = (rollout: Rollout, input: AdvanceInput): Rollout =>
   input.untried && (input.tries || input.facts.fresh > 0) ? rollout : succeeded(rollout, input);
+
+/** A member that was adopted with another config keeps its place, but is no canary for the outdated members. */
+const withoutAdopted = (input: AdvanceInput): AdvanceInput => {
+  const { members, facts, size } = input;
+  const adopted = members.filter((entry) => entry.adoptedAsIs && isStaying(entry));
+  if (adopted.length === 0 || facts.outdated === 0) return input;
+  return {
+    ...input,
+    size: Math.max(0, size - adopted.length),
+    members: members.filter((entry) => !entry.adoptedAsIs),
+    facts: { ...facts, proved: facts.proved - adopted.filter(({ bucket }) => bucket === 'healthy').length },
+  };
+};
 
 /** The successor of a lost canary gets a whole bake. An ephemeral canary that has finished its work is not lost. */
 const hasLostCanary = (rollout: Rollout, input: AdvanceInput): boolean => {
@@ -226,10 +240,13 @@ const capOf = (rollout: Rollout, input: AdvanceInput): number => {
   if (rollout.opportunistic) return 1;
   switch (rollout.phase) {
     case 'canary':
+    case 'canary-bake': {
+      const own = withoutAdopted(input);
+      const canaries = canarySize(rollout, own);
       // Even a canary of several begins with one.
-      return input.facts.proved === 0 ? Math.min(1, canarySize(rollout, input)) : canarySize(rollout, input);
-    case 'canary-bake':
-      return canarySize(rollout, input);
+      const isFirst = rollout.phase === 'canary' && own.facts.proved === 0;
+      return input.size - own.size + (isFirst ? Math.min(1, canaries) : canaries);
+    }
     case 'rolling':
     case 'checkpoint':
       return checkpointOf(rollout, input)?.at ?? Number.POSITIVE_INFINITY;

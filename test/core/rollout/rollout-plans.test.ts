@@ -346,3 +346,24 @@ describe('a rollout at its end', () => {
     expect(launches(last)).toEqual([]);
   });
 });
+
+describe('a member that the commit of a rollout has adopted with another config', () => {
+  const adopted = old('i-0', { adoptedUnder: 2 });
+  const others = [old('i-2'), old('i-3')];
+  const plan = (members: readonly InstanceRecord[]) =>
+    roll(
+      [adopted, ...members],
+      { phase: 'canary', total: 4 },
+      { declared: { size: 4 }, group: { rollsSince: 2 } },
+    );
+
+  it('is no canary, and leaves room for one', () => {
+    const first = plan([old('i-1'), ...others]);
+    expect([first.rollout?.phase, destroyed(first)]).toEqual(['canary', ['i-1']]);
+    expect(plan(others).actions).toEqual([{ kind: 'launch', count: 1, reason: '3 of 4 present' }]);
+  });
+
+  it('does not hold the rollout once the canary is proved', () => {
+    expect(plan([fresh('i-4'), ...others]).rollout?.phase).toBe('rolling');
+  });
+});
