@@ -25,6 +25,8 @@ const BUSY_SECONDS = 2;
 const LATER_SECONDS = 10;
 /** The wait after a health check that returned early, for any reason. Repeating it at once would be a busy loop. */
 const RUSHED_SECONDS = 10;
+/** Steps follow the back-off of a throttled pass up to this time, which is within the margin of their heartbeat. */
+const THROTTLED_SECONDS = 30;
 
 /**
  * One step of a rollout: runs a pass over its group and returns what the state machine does next. An execution whose number is no
@@ -47,6 +49,10 @@ export const stepRollout = async (
   const { pace } = pass;
   if (pass.outcome !== 'done' || pace === undefined) return wait(LATER_SECONDS, group?.rollout);
   if (rushed && pace.next === 'check') return wait(RUSHED_SECONDS, group?.rollout);
+  if (pace.next === 'wait' && group !== undefined && group.throttles > 0) {
+    const backOff = Math.ceil((group.lookAgainAt - runtime.clock.now()) / 1000);
+    return wait(Math.max(pace.seconds, Math.min(backOff, THROTTLED_SECONDS)), group.rollout);
+  }
   const checkName =
     group?.rollout === undefined
       ? ''
