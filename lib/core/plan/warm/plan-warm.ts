@@ -70,13 +70,13 @@ interface Kept extends Removals {
 }
 
 const withPool = (plan: Draft, { group, warm, now }: Pool, part: Removals): Draft => {
+  const isUnsettled = ({ goneAt, state, absentSince }: InstanceRecord) =>
+    goneAt === undefined && (state === 'shutting-down' || absentSince !== undefined);
+  if (warm.some(isUnsettled)) now.poll(SLOW_LOOK_MS);
   const held = heldBack(group, now);
   if (held !== undefined)
     return { ...plan, waits: [...plan.waits, ...heldWaits({ ...part, waits: [] }, held)] };
   if (group.orders.some(isForWarm)) now.poll(ORDER_LOOK_MS);
-  const isUnsettled = ({ goneAt, state, absentSince }: InstanceRecord) =>
-    goneAt === undefined && (state === 'shutting-down' || absentSince !== undefined);
-  if (warm.some(isUnsettled)) now.poll(SLOW_LOOK_MS);
   return { ...plan, actions: [...plan.actions, ...part.actions], waits: [...plan.waits, ...part.waits] };
 };
 
