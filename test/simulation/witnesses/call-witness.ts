@@ -42,8 +42,11 @@ export const witnessCalls = (parts: Parts) => {
     TerminateInstances: (plane, { InstanceIds = [] }: { InstanceIds?: readonly string[] }) => {
       for (const id of InstanceIds) {
         const tags = cloud.ec2.instance(id)?.tags;
+        // The tags of a terminated instance fade, and an adopted one had no owner's tag at its launch.
+        const hasFaded =
+          cloud.ec2.instance(id)?.state === 'terminated' && adopted.has(id) && !tags?.['holdfast.stack'];
         if (tags !== undefined)
-          check('stranger', isOwned(plane, id), () => `${plane.stack} terminates ${id}`);
+          check('stranger', isOwned(plane, id) || hasFaded, () => `${plane.stack} terminates ${id}`);
         if (cloud.ec2.books.get(id)?.foreign)
           check('stranger', adopted.has(id), () => `${plane.stack} terminates ${id}, which it never adopted`);
         check(
