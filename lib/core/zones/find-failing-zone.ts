@@ -14,7 +14,9 @@ const TOGETHER_MS = 60_000;
 export const isFailing = (entry: Classified): boolean =>
   (entry.bucket === 'unhealthy' || entry.bucket === 'unknown') && !isExplained(entry);
 
-const isExplained = ({ member, standby, failedHook }: Classified): boolean =>
+const isExplained = ({ member, bucket, standby, failedHook }: Classified): boolean =>
+  // Only an EC2 event makes a healthy member unknown. The read that confirms it shows who stopped the member.
+  (bucket === 'unknown' && member.health === 'healthy') ||
   member.excused === true ||
   standby !== undefined ||
   failedHook !== undefined ||
