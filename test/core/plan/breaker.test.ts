@@ -272,8 +272,11 @@ describe('an open breaker with outdated members', () => {
     expect(destroyed(plan(v2, old, fix({ rollout: rolloutOf({ status: 'paused' }) })))).toEqual([]);
   });
 
-  it('does not take members that were healthy before it opened as proof for a rollout', () => {
-    const early = { ...fresh, launchedAt: OPENED - 5 * MINUTE, healthSince: OPENED - MINUTE };
+  it.each([
+    ['before', OPENED - MINUTE],
+    ['after', OPENED + MINUTE],
+  ])('does not take earlier launches as proof for a rollout, if verified %s it opened', (_, healthSince) => {
+    const early = { ...fresh, launchedAt: OPENED - 5 * MINUTE, healthSince };
     const members = [...old.slice(2), healthy('i-m', early), healthy('i-n', early)];
     const group = committed(OPENED - 10 * MINUTE, { rollout: rolloutOf() });
     expect(destroyed(plan(v2, members, group))).toHaveLength(1);

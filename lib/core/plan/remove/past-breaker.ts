@@ -38,8 +38,8 @@ const emptyPlaces = (situation: Situation, { present, taken }: Progress): number
   (situation.spec.allocation.kind === 'size' ? 0 : situation.members.filter(isAside).length);
 
 /**
- * One member is replaced first. Once a new member has become healthy since the breaker opened, two replacements may be under way for each
- * healthy new member, or a tenth of the group. None begins while a new member fails.
+ * One member is replaced first. Once a member that was launched since the breaker opened is healthy, two replacements may be under way for
+ * each healthy new member, or a tenth of the group. None begins while a new member fails.
  */
 export const paceUnderBreaker = (situation: Situation, progress: Progress): Pace | undefined => {
   const { holding, breaker, pace, closesAt } = situation.breaker;
@@ -50,7 +50,8 @@ export const paceUnderBreaker = (situation: Situation, progress: Progress): Pace
   const works = ({ bucket, finished }: Classified) => bucket === 'healthy' || finished;
   const working = situation.members.filter((entry) => isNew(entry) && works(entry));
   const others = progress.present.filter((entry) => isNew(entry) && !works(entry));
-  const isProved = working.some(({ member }) => member.healthSince >= (breaker.openSince ?? 0));
+  // The time of a health check says nothing about the boot: a canary can be verified long after it.
+  const isProved = working.some(({ member }) => member.launchedAt >= (breaker.openSince ?? 0) - SKEW_MS);
   const atOnce = isProved ? Math.max(2 * working.length, pace) : 1;
   const isFailing = others.some(({ bucket }) => bucket === 'unhealthy' || bucket === 'unknown');
   return {
