@@ -143,11 +143,11 @@ const passPhase = (rollout: Rollout, input: AdvanceInput): Rollout => {
 const passOpportunistic = (rollout: Rollout, input: AdvanceInput): Rollout =>
   input.untried && (input.tries || input.facts.fresh > 0) ? rollout : succeeded(rollout, input);
 
-/** A member that was adopted with another config keeps its place, but is no canary for the outdated members. */
+/** A member that was adopted with another config keeps its place, but is no canary. */
 const withoutAdopted = (input: AdvanceInput): AdvanceInput => {
   const { members, facts, size } = input;
   const adopted = members.filter((entry) => entry.adoptedAsIs && isStaying(entry));
-  if (adopted.length === 0 || facts.outdated === 0) return input;
+  if (adopted.length === 0) return input;
   return {
     ...input,
     size: Math.max(0, size - adopted.length),

@@ -363,6 +363,19 @@ describe('a member that the commit of a rollout has adopted with another config'
     expect(plan(others).actions).toEqual([{ kind: 'launch', count: 1, reason: '3 of 4 present' }]);
   });
 
+  it('is no canary while the successor of the last outdated member boots', () => {
+    const phaseBeside = (successor: InstanceRecord) =>
+      roll(
+        [adopted, successor],
+        { phase: 'canary', total: 2 },
+        {
+          declared: { size: 2, updating: { canary: { size: count(1), bakeSeconds: 600 } } },
+          group: { rollsSince: 2 },
+        },
+      ).rollout?.phase;
+    expect([phaseBeside(proving('i-1')), phaseBeside(fresh('i-1'))]).toEqual(['canary', 'canary-bake']);
+  });
+
   it('does not hold the rollout once the canary is proved', () => {
     expect(plan([fresh('i-4'), ...others]).rollout?.phase).toBe('rolling');
   });
