@@ -66,7 +66,7 @@ const tell = (story: Story): void => {
     say(`  ${(at / 1000).toFixed(3).padStart(9)} ${JSON.stringify(action)}`);
 };
 
-/** One in so many stories is played twice: the same seed is the same run. */
+/** One story in this many runs twice, to check that a seed always gives the same run. */
 const AGAIN_EVERY = 200;
 
 const playMany = async (from: number, count: number): Promise<number> => {
@@ -126,7 +126,7 @@ const OWN_SERIES: Readonly<Record<string, string>> = {
 const MOST_FAILED = 10;
 const MOST_EXPLAINED = 3;
 
-/** Tells the shortest story that still fails, and how it is played again. */
+/** Prints the shortest story that still fails, and the command that runs it again. */
 const explain = async ({ seed, violations: [first] }: Report): Promise<void> => {
   if (first === undefined) return;
   const story = chosenStory(seed);

@@ -7,7 +7,7 @@ import { runStory } from './runner/run-story.js';
 
 const FOLDER = new URL('./regressions/', import.meta.url);
 
-/** A story that once went wrong. Its name says what was wrong then. */
+/** A story that once failed. Its file name gives the situation, and `found` the fault. */
 interface Regression {
   readonly found: string;
   readonly story: Story;

@@ -55,7 +55,7 @@ export const clusterUnderTest = (world: SimulatedWorld, { flavor, disk }: Cell) 
       );
       return decides && [listed, voters, members()].every(({ length }) => length === wanted.size);
     },
-    /** Whether it came true in time. @throws at a violation of a safety rule. */
+    /** Whether the condition became true in time. @throws at a violation of a safety rule. */
     within: async (minutes: number, holds: () => boolean): Promise<boolean> => {
       const end = clock.now() + minutes * 60_000;
       clock.at(end, () => {});

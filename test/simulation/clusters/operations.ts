@@ -3,12 +3,12 @@ import type { Cell } from './cells.js';
 import { type ClusterUnderTest, ID } from './cluster-under-test.js';
 
 interface Operation {
-  /** The commits before it, each until the group has converged. */
+  /** The commits before the operation. The group converges after each. */
   readonly history: readonly Partial<Wanted>[];
   begin(it: ClusterUnderTest): Promise<unknown>;
-  /** The moment of a fault "during" it, when the cluster is weakest. `old` are the instances from before. */
+  /** The moment of a fault "during" the operation, when the cluster is weakest. `old` are the instances from before. */
   isUnderWay(it: ClusterUnderTest, old: ReadonlySet<string>, cell: Cell): boolean;
-  /** What it must achieve besides convergence. */
+  /** What the operation must achieve besides convergence. */
   isDone?(it: ClusterUnderTest, old: ReadonlySet<string>, cell: Cell): boolean;
 }
 

@@ -10,7 +10,7 @@ import type { Resources, Step, Story, Wanted } from './story.js';
 const OF = { plane: 'one', group: 'shop' } as const;
 const SECOND_MS = 1_000;
 const DAY_MS = 86_400_000;
-/** The group has converged by then. */
+/** The group has converged by this time. */
 const CHANGE_S = 240;
 /** The story goes on for longer than the `heal` rule allows a group to stay down. */
 const AFTERMATH_MS = 26 * 60_000;

@@ -3,13 +3,13 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group whose users set members aside. */
+/** One story in this many has a group whose users set members aside. */
 const ONE_IN = 12;
 const REST = 2;
 
 const OF = { plane: 'one', group: 'jobs' } as const;
 
-/** A group of its own beside the others, by luck of its own, so that nothing else of the story moves. */
+/** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const asideIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 3001 + 71));
@@ -19,7 +19,7 @@ export const asideIn = (seed: number, lengthMs: number): readonly Step[] => {
     version: 0,
     repair: { Grace: '1m' },
   };
-  // In each third of them, members are detached.
+  // Every third of these stories detaches members.
   const out = Math.floor(seed / ONE_IN) % 3 === 1 ? 'detached' : 'standby';
   return [
     { at: luck.upTo(5_000), do: 'commit', ...OF, wanted },
@@ -49,7 +49,7 @@ const secondThoughts = (luck: Dice, from: number): readonly Step[] => {
   ];
 };
 
-/** Some are set aside, and soon after that the group wants what they outlive; now and then they are hurt, or taken back. */
+/** Members are set aside just before a change that would remove them. Some then fail, or are taken back. */
 const episodeOf = (luck: Dice, at: number, wanted: Wanted, out: AsideAs): readonly Step[] => {
   const as = luck.one(['protected', out] as const);
   const of = () => ({ ...OF, luck: luck.fraction(), as }) as const;

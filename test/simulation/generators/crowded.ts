@@ -5,9 +5,9 @@ import { faultsOf } from './faults.js';
 import { lagOf, storyOf, temperOf } from './plain.js';
 import type { Step, Story } from './story.js';
 
-/** Groups that most stories have. The others come of a feature, and are chosen first. */
+/** The groups that most stories have. The others belong to a feature, and are chosen first. */
 const COMMON: ReadonlySet<string> = new Set(['web', 'api', 'db', 'disks', 'late']);
-/** Until then groups are founded. */
+/** Groups are created until this time. */
 const FOUNDED_MS = 150_000;
 const LONGEST_FAULT_MS = 1_000_000;
 
@@ -37,14 +37,14 @@ const ON_ANY = [
 const ON_MODELS = [...ON_ANY, 'kill-software', 'kill-software', 'cut-off', 'reconnect'] as const;
 
 /**
- * One group of a seed's story, alone: its steps come closer together, and faults, commands and mishaps come within seconds of them. So
- * races that the plain stories have once in thousands are common.
+ * One group of a seed's story, with its steps closer together. Faults, commands and instance failures come within seconds of them, so
+ * races that plain stories have once in thousands are common.
  */
 export const crowdedStoryOf = (seed: number): Story => {
   const story = storyOf(seed);
   const luck = dice(seededRandom(seed * 9001 + 17));
   const declarations = story.steps.filter(declares).filter(({ plane }) => plane === 'one');
-  // These are about one thing already, and depend on their times.
+  // These stories already have a single subject, and depend on their timing.
   if (declarations.some(({ wanted }) => wanted.ages || wanted.joins)) return story;
   const groups = [...new Set(declarations.map(({ group }) => group))];
   const rare = groups.filter((group) => !COMMON.has(group));

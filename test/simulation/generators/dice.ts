@@ -1,6 +1,6 @@
 import type { Random } from '../../../lib/ports/random.js';
 
-/** Luck in the forms that stories need. */
+/** Seeded random choices. */
 export interface Dice {
   fraction(): number;
   chance(probability: number): boolean;
@@ -9,7 +9,7 @@ export interface Dice {
   /** A whole number, both ends included. */
   from(least: number, most: number): number;
   one<Item>(items: readonly Item[]): Item;
-  /** A key, as likely as its weight says. */
+  /** A key, chosen in proportion to its weight. */
   weighted<Key extends string>(weights: Readonly<Record<Key, number>>): Key;
 }
 

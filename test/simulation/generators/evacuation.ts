@@ -2,13 +2,13 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a zone that all groups leave. */
+/** One story in this many evacuates a zone. */
 const ONE_IN = 12;
 const REST = 7;
 
 const OF = { plane: 'one', group: 'jobs' } as const;
 
-/** A group over three zones beside the others, and a zone that is evacuated while things go wrong, by luck of its own. */
+/** Adds a group over three zones, and evacuates a zone during the faults. It has its own random numbers. */
 export const evacuationsIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 4507 + 29));

@@ -2,7 +2,7 @@ import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import type { Dice } from './dice.js';
 
 const SERVICES = ['EC2', 'DynamoDB', 'DynamoDB', 'SSM', 'SQS', 'EventBridge', 'Lambda', 'S3', 'SFN'];
-/** Calls at which it matters most that something goes wrong. */
+/** The calls whose failure matters most. */
 const CALLS = [
   { service: 'EC2', operation: 'RunInstances' },
   { service: 'EC2', operation: 'RunInstances' },
@@ -23,7 +23,7 @@ const CALLS = [
 ];
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'];
 
-/** Calls that may take effect long after their caller has given them up. */
+/** Calls that may take effect long after their caller has timed out. */
 const LATE_CALLS = [
   { service: 'EC2', operation: 'RunInstances' },
   { service: 'EC2', operation: 'TerminateInstances' },
@@ -33,15 +33,15 @@ const LATE_CALLS = [
 ];
 
 /**
- * EC2 may start what it was asked for as long as its sender could have asked, and what the network holds on to. A write is
- * conditional, so that it may come as late as it likes.
+ * A call to EC2 may take effect until its sender's deadline, plus a delay in the network. A write is conditional, so it may take
+ * effect much later.
  */
 const late = (luck: Dice, times: number): FaultRule => {
   const call = luck.one(LATE_CALLS);
   return { kind: 'late-effect', ms: luck.from(1, call.service === 'EC2' ? 8 : 60) * 1000, ...call, times };
 };
 
-/** One misfortune of a kind that the story has. */
+/** One fault of a kind that the story has. */
 export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): readonly FaultRule[] => {
   const kind = luck.one(temper);
   const forMs = luck.from(20, 300) * 1000;
@@ -53,12 +53,12 @@ export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): read
     case 'stale-read':
       return [{ kind, ms: luck.from(1, 150) * 1000, chance: luck.fraction(), forMs }];
     case 'throttle':
-      // Nobody can be asked for long, and everything else works.
+      // Health checks get no answer for a long time, while everything else works.
       if (luck.chance(0.2))
         return [{ kind, service: 'EC2', operation: 'DescribeInstanceStatus', forMs: 3 * forMs }];
       return luck.chance(0.5) ? [{ kind, service: luck.one(SERVICES), forMs }] : [{ kind, ...call, times }];
     case 'outage':
-      // Once in a while an hour without EC2.
+      // Occasionally EC2 is unavailable for an hour.
       return luck.chance(0.1)
         ? [{ kind, service: 'EC2', forMs: 3_600_000 }]
         : [{ kind, service: luck.one(SERVICES), forMs: luck.from(10, 180) * 1000 }];

@@ -2,13 +2,13 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group that asks before its members serve and end. */
+/** One story in this many has a group with hooks. */
 const ONE_IN = 14;
 const REST = 5;
 
 const OF = { plane: 'one', group: 'films' } as const;
 
-/** A group of its own beside the others, by luck of its own, so that nothing else of the story moves. */
+/** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const hooksIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 5003 + 37));
@@ -31,7 +31,7 @@ export const hooksIn = (seed: number, lengthMs: number): readonly Step[] => {
   ];
 };
 
-/** Nobody answers for a while, and then members come and go. */
+/** The hooks get no answer for a while, during which members are launched and terminated. */
 const episodeOf = (luck: Dice, wanted: Wanted, version: number, lengthMs: number): readonly Step[] => {
   const at = 150_000 + luck.upTo(lengthMs);
   const soon = () => at + luck.upTo(60_000);

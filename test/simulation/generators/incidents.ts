@@ -5,7 +5,7 @@ import { lagOf } from './plain.js';
 import { queueOf } from './spec-of.js';
 import type { Step, Story, Wanted } from './story.js';
 
-/** One mixed story in so many is an incident. */
+/** One mixed story in this many is an incident. */
 const ONE_IN = 9;
 
 const OF = { plane: 'one', group: 'mixed' } as const;

@@ -2,16 +2,16 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has pets on network interfaces that outlive them. */
+/** One story in this many has pets on network interfaces that outlive them. */
 const ONE_IN = 10;
 const REST = 6;
 
 const OF = { plane: 'one', group: 'relay' } as const;
 
-/** Which pet has which: none ever wants what another has. */
+/** The interface of each pet. No pet is ever assigned one that another has. */
 const WAYS: readonly (readonly number[])[] = [[0], [2], [0, 1], [2, 1]];
 
-/** A group of its own beside the others, by luck of its own, so that nothing else of the story moves. */
+/** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const interfacesIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 6007 + 37));

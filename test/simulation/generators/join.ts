@@ -4,21 +4,21 @@ import { faultsOf } from './faults.js';
 import { placesOf } from './spec-of.js';
 import type { Step, Story, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, is about a cluster that is taken over. */
+/** One story in this many takes over a running cluster. */
 const ONE_IN = 61;
 const REST = 45;
 
 const KINDS = ['etcd', 'zookeeper', 'mysql'] as const;
 const OLD = { plane: 'one', group: 'old' } as const;
 const NEW = { plane: 'one', group: 'joins' } as const;
-/** By then the old cluster serves, and nobody manages it. */
+/** By this time the old cluster is in service, and unwatched. */
 const JOINS_AT = 240_000;
 
 /** A group joins a cluster while calls fail and one new member is lost. Then the old members are retired, or the group is destroyed. */
 export const joinStory = (seed: number): Story | undefined => {
   if (seed % ONE_IN !== REST) return undefined;
   const luck = dice(seededRandom(seed * 5003 + 37));
-  // Software and end take turns, so that the first few stories have each of them.
+  // The software and the ending alternate, so that the first few stories cover each of them.
   const turn = Math.floor(seed / ONE_IN);
   const old: Wanted = { kind: KINDS[turn % KINDS.length] ?? 'etcd', size: 3, version: 0 };
   const wanted: Wanted = { ...old, joins: OLD.group, repair: { Grace: '2m' } };

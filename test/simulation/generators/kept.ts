@@ -3,20 +3,20 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a cluster whose members keep their disks. */
+/** One story in this many has a cluster whose members keep their disks. */
 const ONE_IN = 10;
 const REST = 7;
 
 const OF = { plane: 'one', group: 'kept' } as const;
 
 const KINDS = ['etcd', 'etcd', 'zookeeper', 'mysql', 'cluster', 'zookeeper', 'mysql'] as const;
-/** Each fourth of them begins in the clear, and takes the next step with each commit. */
+/** Every fourth of these clusters begins unencrypted, and takes the next step of encryption with each commit. */
 const ENCRYPTION = ['none', 'allowed', 'preferred'];
 
-/** They need machines that run models. */
+/** These stories need instances that run the software models. */
 export const hasKept = (seed: number): boolean => seed % ONE_IN === REST;
 
-/** A group of its own beside the others, by luck of its own, so that nothing else of the story moves. */
+/** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const keptIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (!hasKept(seed)) return [];
   const luck = dice(seededRandom(seed * 6007 + 71));
@@ -34,7 +34,7 @@ export const keptIn = (seed: number, lengthMs: number): readonly Step[] => {
     repair: { Grace: '2m' },
     ...(luck.chance(0.3) ? { updating: { MaxUnavailable: 2 } } : {}),
   };
-  // Members are known to have data when they have served for a while.
+  // Members are known to have data once they have been in service for a while.
   const later = () => 500_000 + luck.upTo(lengthMs);
   return [
     { at: luck.upTo(5_000), do: 'commit', ...OF, wanted },
@@ -47,7 +47,7 @@ export const keptIn = (seed: number, lengthMs: number): readonly Step[] => {
   ];
 };
 
-/** Now and then several at once, so that the quorum is lost. */
+/** Sometimes several members are lost at once, and the quorum with them. */
 const harm = (luck: Dice, at: number): readonly Step[] => {
   const how = luck.weighted({ terminate: 5, 'kill-software': 2, impair: 1, replace: 2, 'lose-volume': 0.5 });
   const times = how === 'terminate' && luck.chance(0.4) ? luck.from(2, 5) : 1;

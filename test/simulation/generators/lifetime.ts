@@ -2,16 +2,16 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { dice } from './dice.js';
 import type { Step, Story, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, lasts a day, which takes as long as ten others. */
+/** One story in this many lasts a day, which takes as long as ten others. */
 const ONE_IN = 199;
 const REST = 40;
 
 const OF = { plane: 'one', group: 'aging' } as const;
 const MINUTE_MS = 60_000;
-/** Members of a group with the shortest `Lifetime` go from this age on. */
+/** The age at which members of a group with the shortest `Lifetime` begin to be replaced. */
 export const EARLIEST_END_MS = 0.9 * 24 * 60 * MINUTE_MS;
 
-/** One cluster, frozen while the time of its members runs out: at the thaw all are too old at once, and one may fail as well. */
+/** A cluster is frozen while its members reach their `Lifetime`. At the thaw all are due at once, and one may fail as well. */
 export const lifetimeStory = (seed: number): Story | undefined => {
   if (seed % ONE_IN !== REST) return undefined;
   const luck = dice(seededRandom(seed * 4001 + 19));

@@ -2,7 +2,7 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group whose tags or health checks are missing for minutes. */
+/** One story in this many has a group whose tags or health checks are missing for minutes. */
 const ONE_IN = 25;
 const REST = 12;
 
@@ -28,7 +28,7 @@ export const missingIn = (seed: number, lengthMs: number): readonly Step[] => {
   ];
 };
 
-/** A member loses a tag for long. Then it fails, is named, is outdated or is one too many. */
+/** A member loses a tag for a long time. Then it fails, is named, is outdated or is surplus. */
 const lostTag = (luck: Dice, at: number, wanted: Wanted): readonly Step[] => {
   const member = { ...OF, luck: luck.fraction() };
   const later = () => at + luck.from(130, 300) * 1000;
@@ -40,7 +40,7 @@ const lostTag = (luck: Dice, at: number, wanted: Wanted): readonly Step[] => {
   ];
 };
 
-/** EC2 answers no status check, while a new member gives every pass a reason to ask and a user names a member. */
+/** EC2 answers no status check, while a new member makes every pass run health checks and a user names a member. */
 const noAnswers = (luck: Dice, at: number): readonly Step[] => [
   {
     at,

@@ -125,7 +125,7 @@ interface Scene {
   readonly wanted: Wanted;
   /** What is wrong with the next revision. */
   readonly flaw: 'none' | 'bad' | 'scarce';
-  /** A time between so many seconds from the meeting. */
+  /** A random time in this range of seconds from the moment at which the features meet. */
   readonly between: (from: number, to: number) => number;
   readonly member: () => typeof OF & { readonly luck: number };
 }

@@ -23,7 +23,7 @@ import { tagsIn } from './tags.js';
 import { volumesIn } from './volumes.js';
 import { warmIn } from './warm.js';
 
-/** A group of a story, as it was wanted last. */
+/** A group of a story, as it was last declared. */
 interface Cast {
   readonly plane: PlaneName;
   readonly group: string;
@@ -32,10 +32,10 @@ interface Cast {
 }
 
 const MINUTE_MS = 60_000;
-/** Between things that happen because of each other. */
+/** The delay between a step and one that reacts to it. */
 const MOST_BETWEEN_MS = 2_000;
 
-/** The story of a seed: who is there, what they want, and what goes wrong, all of it decided beforehand. */
+/** The story of a seed: its groups, their documents and the faults, all decided in advance. */
 export const storyOf = (seed: number): Story => lifetimeStory(seed) ?? joinStory(seed) ?? shortStory(seed);
 
 const shortStory = (seed: number): Story => {
@@ -51,7 +51,7 @@ const shortStory = (seed: number): Story => {
     wanted: cast.wanted,
   }));
   const lengthMs = luck.from(6, 20) * MINUTE_MS;
-  // Some stories are about users, some about machines, some about calls: a little of everything finds little.
+  // Each story stresses users, instances or calls, because an even mix finds few faults.
   const weights = {
     user: luck.upTo(10) + 1,
     machine: luck.upTo(10),
@@ -269,7 +269,7 @@ const mishapsOf = (luck: Dice, cast: Cast): readonly Action[] => {
     'ownerless-member': 0.3,
   });
   if (what === 'foreign-member') return [{ do: what, plane, group }];
-  // Two control planes with one group id would both take it in; a pet's place it has not.
+  // Two control planes with the same group ID would both adopt the instance, and it has no pet's slot.
   if (what === 'ownerless-member') return group === 'api' ? [{ do: what, plane, group }] : [];
   const times = luck.chance(0.2) && !isQuorum(cast) ? luck.from(2, 4) : 1;
   return Array.from({ length: times }, () => ({ do: what, plane, group, luck: luck.fraction() }));
@@ -286,7 +286,7 @@ const operationOf = (luck: Dice, { plane }: Cast): Action => {
   }
 };
 
-/** Kinds of faults that this story has; a few at most. */
+/** Chooses a few kinds of faults for the story. */
 export const temperOf = (luck: Dice): readonly FaultRule['kind'][] => {
   const all: FaultRule['kind'][] = [
     'read-lag',

@@ -2,13 +2,13 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group that follows new images. */
+/** One story in this many has a group that follows new images. */
 const ONE_IN = 23;
 const REST = 20;
 
 const OF = { plane: 'one', group: 'fresh' } as const;
 
-/** A group of its own beside the others. Around each new image, its user acts or an instance fails. */
+/** Adds a group. Around each new image, its user acts or an instance fails. */
 export const refreshIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 3011 + 29));

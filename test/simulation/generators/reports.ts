@@ -2,7 +2,7 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Action, PlaneName, Step, Wanted } from './story.js';
 
-/** Stories of lower seeds have none but these three, which mutants are looked for in. */
+/** Stories of lower seeds have only the three episodes below, because mutants depend on their course. */
 const FIRST_WITH_EPISODES = 501;
 const NAMED_PETS = { oneIn: 12, rest: 6 };
 const IN_BETWEEN = { oneIn: 50, rest: 7 };
@@ -15,14 +15,14 @@ export interface Scene {
   readonly wanted: Wanted;
 }
 
-/** Far from the versions that the rest of a story counts. */
+/** This is far above the versions that the rest of a story uses. */
 const VERSION = 100;
 
 type Episode = (luck: Dice, scene: Scene) => readonly (readonly [atMs: number, action: Action])[];
 
 /** Scripted sequences of actions that are harmless alone, but risky in this order. */
 const EPISODES: readonly Episode[] = [
-  // Unwatched, changed by hand, committed otherwise.
+  // The group is unwatched, changed by hand, and committed with another document.
   (luck, { plane, group, wanted }) => {
     const of = { plane, group };
     const doing = luck.one(['terminate', 'stop', 'untag', 'impair', 'kill-software'] as const);
@@ -32,12 +32,12 @@ const EPISODES: readonly Episode[] = [
       [luck.from(201, 400) * 1000, { do: 'commit', ...of, wanted: { ...wanted, version: VERSION } }],
     ];
   },
-  // The same document again and again.
+  // The same document is committed repeatedly.
   (luck, { plane, group, wanted }) => {
     const commit = { do: 'commit', plane, group, wanted: { ...wanted, version: VERSION } } as const;
     return [0, luck.upTo(3_000), luck.upTo(90_000)].map((at) => [at, commit] as const);
   },
-  // Two people at once.
+  // Two users act at once.
   (luck, { plane, group, wanted }) => {
     const of = { plane, group };
     const commit = (version: number) => ({ do: 'commit', ...of, wanted: { ...wanted, version } }) as const;
@@ -47,10 +47,10 @@ const EPISODES: readonly Episode[] = [
       [luck.upTo(100), luck.chance(0.5) ? commit(VERSION + 1) : { do: other, ...of }],
     ];
   },
-  // All members gone, one after the other.
+  // All members are lost, one after the other.
   (_, { plane, group, wanted }) =>
     Array.from({ length: wanted.size }, () => [0, { do: 'terminate', plane, group, luck: 0 }] as const),
-  // Another type while one has no room.
+  // The type changes while one has insufficient capacity.
   (luck, { plane, group, wanted }) => [
     [0, { do: 'fault', rule: { kind: 'no-capacity', forMs: luck.from(60, 400) * 1000 } }],
     [1_000, { do: 'terminate', plane, group, luck: luck.fraction() }],
@@ -58,7 +58,7 @@ const EPISODES: readonly Episode[] = [
   ],
 ];
 
-/** By one member; a swarm takes odd numbers only. */
+/** Changes the size by one member. A swarm takes odd numbers only. */
 const larger = (wanted: Wanted): Wanted => ({
   ...wanted,
   size: wanted.size + (wanted.kind === 'swarm' ? 2 : 1),
@@ -84,9 +84,9 @@ const overtakenWrite = (luck: Dice, at: number): readonly Step[] => {
   ];
 };
 
-/** The same, drawn apart: the stories that had none of these stay as they were. */
+/** Further sequences with their own random numbers, so that stories without them stay as they are. */
 const LATER_EPISODES: readonly Episode[] = [
-  // Frozen for long in the middle of a roll, while new ones boot slowly.
+  // The group is frozen for a long time during a rollout, while new instances boot slowly.
   (luck, { plane, group, wanted }) => {
     const of = { plane, group };
     const rule = { kind: 'slow-boot', ms: luck.from(30, 300) * 1000, forMs: 200_000 } as const;
@@ -97,7 +97,7 @@ const LATER_EPISODES: readonly Episode[] = [
       [luck.from(400, 1_500) * 1000, { do: 'thaw', ...of }],
     ];
   },
-  // One member more; then unwatched, one ends, and it is committed without the last.
+  // The group grows by one and is unwatched. A member is terminated, and the group is committed without the last.
   (luck, { plane, group, wanted }) => {
     const of = { plane, group };
     return [
@@ -110,7 +110,7 @@ const LATER_EPISODES: readonly Episode[] = [
   commandInBetween,
 ];
 
-/** Pets whose logical ID is a name: nothing but us keeps two from holding one place. */
+/** Pets whose logical ID is a name: only Holdfast keeps two of them from holding one slot. */
 const namedPets = (luck: Dice): readonly Step[] => {
   const of = { plane: 'one', group: 'disks' } as const;
   const wanted: Wanted = { kind: 'named', size: luck.from(1, 3), version: 0, repair: { Grace: '1m' } };
@@ -122,7 +122,7 @@ const namedPets = (luck: Dice): readonly Step[] => {
   return [{ at: luck.upTo(20_000), do: 'commit', ...of, wanted }, ...changes];
 };
 
-/** An address that the pets need is somebody else's for a while. */
+/** An unmanaged instance holds an address of the pets for a while. */
 const takenAddress = (luck: Dice, { plane, group }: Scene): readonly Step[] => [
   { at: 0, do: 'hold-address', plane, group, ms: luck.from(60, 600) * 1000 },
 ];
@@ -130,7 +130,7 @@ const takenAddress = (luck: Dice, { plane, group }: Scene): readonly Step[] => [
 const playedAt = (from: number, episode: ReturnType<Episode>): readonly Step[] =>
   episode.map(([at, action]) => ({ at: from + at, ...action }));
 
-/** Beside what the story has anyway, by luck of their own, so that nothing else moves. */
+/** Adds episodes with their own random numbers, so that the rest of the story stays as it is. */
 export const episodesOf = (seed: number, scenes: readonly Scene[], lengthMs: number): readonly Step[] => {
   const luck = dice(seededRandom(seed * 6007 + 31));
   if (seed % OVERTAKEN.oneIn === OVERTAKEN.rest) return overtakenWrite(luck, luck.upTo(lengthMs));

@@ -8,7 +8,7 @@ export type Request = { readonly [M in Method]: { readonly method: M; readonly p
 /** The tag of an instance that a user has launched with `Instance.Provision`. */
 export const BY_HAND = 'by-hand';
 
-/** What a user's command is, as a request. `instance` is the one that it names. */
+/** The request for a user's command. `instance` is the instance that it names. */
 export const requestOf = (command: Exclude<Command, Upload>, instance: () => string): Request => {
   switch (command.do) {
     case 'commit': {

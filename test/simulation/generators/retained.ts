@@ -2,7 +2,7 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group that retains an instance whose hook fails. */
+/** One story in this many has a group that retains an instance whose hook fails. */
 const ONE_IN = 31;
 const REST = 18;
 

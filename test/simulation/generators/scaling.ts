@@ -7,25 +7,25 @@ import { shortIn } from './short.js';
 import { queueOf } from './spec-of.js';
 import type { PlaneName, Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group that scales. */
+/** One story in this many has a group that scales. */
 const ONE_IN = 6;
 const REST = 5;
 
-/** Messages that one instance takes. */
+/** The number of messages that one instance handles. */
 const PER_INSTANCE = 10;
-/** Longest that a user holds it at a size. */
+/** The longest time for which a user holds the group at a size. */
 const HOLDS = ['2m', '6m'];
 
 type Scaling = NonNullable<Wanted['scaling']>;
 
-/** The same story, its group of cattle following a queue or the clock; by luck of its own, so that nothing else moves. */
+/** The same story, with its group of cattle following a queue or a schedule. Its own random numbers leave the other steps unchanged. */
 export const scalingIn = (seed: number, steps: readonly Step[], lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return shortIn(seed, steps, lengthMs);
   const luck = dice(seededRandom(seed * 5003 + 47));
   const of = { plane: 'one', group: 'web' } as const;
   const follows = luck.chance(0.8);
   const [first, later] = [scalingOf(luck, of, follows), scalingOf(luck, of, follows)];
-  // People change limits, too.
+  // Users change the limits, too.
   const changesAt = luck.chance(0.3) ? luck.upTo(lengthMs) : Number.POSITIVE_INFINITY;
   const scaled = steps.map((step): Step => {
     if (!('group' in step) || step.plane !== of.plane || step.group !== of.group) return step;
@@ -62,7 +62,7 @@ interface Scene {
   readonly group: string;
 }
 
-/** It jumps, and it falls silent. */
+/** The load jumps, and drops to zero. */
 const loadsOf = (luck: Dice, of: Scene, lengthMs: number): readonly Step[] => {
   const fill = (at: number, messages: number): Step => ({ at, do: 'fill-queue', ...of, messages });
   const some = () => luck.from(1, 6 * PER_INSTANCE);
@@ -72,7 +72,7 @@ const loadsOf = (luck: Dice, of: Scene, lengthMs: number): readonly Step[] => {
   return [fill(0, some()), ...later];
 };
 
-/** Its queue cannot be read for a while. */
+/** The group's queue cannot be read for a while. */
 const deafness = (luck: Dice, lengthMs: number): readonly Step[] =>
   Array.from({ length: luck.from(0, 2) }, (): Step => {
     const rule = { kind: 'throttle', service: 'SQS', operation: 'GetQueueAttributes' } as const;

@@ -3,7 +3,7 @@ import type { Json, JsonObject } from '../../../lib/core/base/json.js';
 import { COMMANDS } from '../../support/cluster-commands.js';
 import type { PlaneName, Resources, Upload, Wanted } from './story.js';
 
-/** The last number of the first pet's address: the planes' pets live in one subnet, beyond what EC2 gives to others. */
+/** The last octet of the first pet's address. The pets of both control planes share a subnet, above the addresses that EC2 assigns. */
 const FIRST_ADDRESS: Readonly<Record<PlaneName, number>> = { one: 100, two: 160 };
 
 const ALIAS = 'resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64';
@@ -20,7 +20,7 @@ const FLAVORS: Readonly<Record<Wanted['kind'], string>> = {
   cluster: 'cluster',
 };
 
-/** Where members of clusters have their data. */
+/** The mount points of cluster members' volumes. */
 const MOUNTS: Partial<Record<Wanted['kind'], string>> = { etcd: '/var/lib/etcd', mysql: '/var/lib/mysql' };
 
 const flavorOf = (plane: PlaneName, group: string, { kind, disk, joins }: Wanted): Record<string, Json> => {
@@ -47,10 +47,10 @@ export const placesOf = (plane: PlaneName, group: string, size: number): readonl
   return Array.from({ length: size }, (_, index) => `10.0.1.${first + index}`);
 };
 
-/** The queue that a group works off. */
+/** The queue that a group consumes. */
 export const queueOf = (plane: PlaneName, group: string): string => `${plane}-${group}`;
 
-/** Interfaces that somebody has made, one in each subnet. */
+/** Network interfaces that a user has created, one in each subnet. */
 export const INTERFACES = [1, 2, 3].map((number) => ({
   id: `eni-0a${number}`,
   subnet: `subnet-${number}`,

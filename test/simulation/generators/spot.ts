@@ -2,13 +2,13 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group that is Spot in part. */
+/** One story in this many has a group that is partly Spot. */
 const ONE_IN = 15;
 const REST = 8;
 
 const OF = { plane: 'one', group: 'batch' } as const;
 
-/** A group of its own beside the others, by luck of its own, so that nothing else of the story moves. */
+/** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const spotIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 4007 + 59));
@@ -32,7 +32,7 @@ const wantedOf = (luck: Dice): Wanted => ({
   },
 });
 
-/** EC2 takes whole pools: several at once, some after advice. */
+/** EC2 reclaims several instances at once, some after a rebalance recommendation. */
 const reclaims = (luck: Dice, { size }: Wanted, lengthMs: number): readonly Step[] => {
   const at = 180_000 + luck.upTo(lengthMs);
   return Array.from({ length: luck.from(1, 2 * size) }, () => ({

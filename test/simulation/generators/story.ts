@@ -3,7 +3,7 @@ import type { AsideAs } from '../../../lib/core/member/set-aside.js';
 import type { AlarmState } from '../../../lib/local/cloudwatch/alarm.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 
-/** What a group of a story is declared as, at one moment; `specOf` makes the document of it. Plain JSON. */
+/** A group's declaration at one moment, as plain JSON. `specOf` turns it into a document. */
 export interface Wanted {
   readonly kind:
     | 'cattle'
@@ -15,21 +15,21 @@ export interface Wanted {
     | 'zookeeper'
     | 'mysql'
     | 'cluster';
-  /** Instances of cattle; the first so many places of pets. */
+  /** The number of cattle, or of the logical IDs that are declared for pets. */
   readonly size: number;
-  /** Another one is another config. */
+  /** Each version is another config. */
   readonly version: number;
   /** An image whose instances never become healthy. */
   readonly bad?: true;
   /** An instance type for which EC2 never has capacity. */
   readonly scarce?: true;
-  /** It is `Ephemeral`, with these further keys. */
+  /** The group is `Ephemeral`, with these further keys. */
   readonly ephemeral?: { readonly [key: string]: Json };
-  /** Its members are registered with a target group. */
+  /** The members are registered with a target group. */
   readonly balanced?: true;
-  /** Its `Lifetime` is a day. */
+  /** The group's `Lifetime` is a day. */
   readonly ages?: true;
-  /** Its image is named by an alias, which a `Refresh` looks up each day. */
+  /** An alias names the image, and `Refresh` resolves it each day. */
   readonly refreshes?: true;
   /** The group whose cluster it joins. */
   readonly joins?: string;
@@ -37,29 +37,29 @@ export interface Wanted {
   readonly spot?: true;
   /** The group has subnets in three zones. */
   readonly spreads?: true;
-  /** Its `Spot`: in part, and by the group itself. */
+  /** The group's `Spot` key. */
   readonly spotShare?: { readonly [key: string]: Json };
   readonly updating?: { readonly [key: string]: Json };
   readonly repair?: { readonly [key: string]: Json };
   /** A volume that outlives its instances. */
   readonly disk?: { readonly sizeGib: number };
-  /** Its `Encryption`. */
+  /** The group's `Encryption` key. */
   readonly encryption?: string;
-  /** Instances that wait until they are needed. */
+  /** The warm pool. */
   readonly warm?: { readonly [key: string]: Json };
-  /** Which network interfaces its pets are launched on, by their numbers. */
+  /** The numbers of the network interfaces that the pets are launched on. */
   readonly interfaces?: readonly number[];
-  /** Its size changes by itself. */
+  /** The group scales automatically. */
   readonly scaling?: { readonly [key: string]: Json };
-  /** Its `Tags`. */
+  /** The group's `Tags` key. */
   readonly tags?: { readonly [key: string]: string };
-  /** Somebody is asked before its members serve and end. */
+  /** The group has hooks before service and before termination. */
   readonly hooks?: { readonly [key: string]: Json };
   /** Further keys, merged into the document's `Properties`. `null` removes one. */
   readonly keys?: JsonObject;
 }
 
-/** A control plane of the two. */
+/** One of the two control planes. */
 export type PlaneName = 'one' | 'two';
 
 /** The resources of the account that a document names. */
@@ -78,10 +78,10 @@ interface OfGroup {
   readonly group: string;
 }
 
-/** A live instance of a group: as large a part of the list as `luck`, from 0 to 1, says. */
+/** A live instance of a group. `luck`, from 0 to 1, is its relative position in the list. */
 interface OfInstance extends OfGroup {
   readonly luck: number;
-  /** One that waits until it is needed. */
+  /** Chooses among the warm members. */
   readonly waiting?: true;
 }
 
@@ -91,21 +91,21 @@ export type Upload = OfGroup & { readonly do: 'upload'; readonly wanted: Wanted 
 interface Commit extends OfGroup {
   readonly do: 'commit';
   readonly wanted: Wanted;
-  /** By the team that may use only the profile `app-2`. */
+  /** The caller is the team that may use only the profile `app-2`. */
   readonly asTeam?: true;
   /** The alias of the API that is invoked. */
   readonly alias?: string;
   /** Another group in the same commit. */
   readonly along?: { readonly group: string; readonly wanted: Wanted };
-  /** Nothing is a reason to refuse it. */
+  /** The commit must not be refused. */
   readonly isValid?: true;
 }
 
-/** What a user asks for. `asInfraKit`: by InfraKit's name for the method. */
+/** A user's command. With `asInfraKit` it uses InfraKit's name for the method. */
 export type Command = { readonly asInfraKit?: true } & (
   | Commit
   | Upload
-  /** `for`: held at it for a time, against its load. */
+  /** With `for`, the size is held for that time, whatever the load. */
   | (OfGroup & { readonly do: 'scale'; readonly size: number; readonly for?: string })
   | (OfGroup & {
       readonly do:
@@ -124,7 +124,7 @@ export type Command = { readonly asInfraKit?: true } & (
     })
   | (OfGroup & { readonly do: 'retire'; readonly address: string })
   | (OfInstance & { readonly do: 'replace' | 'shrink' | 'destroy-instance' })
-  /** `now`: unhealthy, without grace. */
+  /** With `now`, the member is reported unhealthy without a grace period. */
   | (OfInstance & { readonly do: 'report'; readonly as: 'unhealthy' | 'now' | 'healthy' })
   | (OfInstance & { readonly do: 'set-aside'; readonly as: AsideAs; readonly for: string })
   | (OfInstance & { readonly do: 'take-back'; readonly as: AsideAs })
@@ -133,7 +133,7 @@ export type Command = { readonly asInfraKit?: true } & (
   | { readonly do: 'reopen'; readonly plane: PlaneName; readonly zone: string }
 );
 
-/** What others do, and what happens to machines. */
+/** What other actors do to instances, and how instances fail. */
 export type Mishap =
   | (OfInstance & {
       readonly do:
@@ -157,20 +157,20 @@ export type Mishap =
       readonly ms?: number;
     })
   | (OfGroup & { readonly do: 'foreign-member' | 'ownerless-member' })
-  /** Somebody takes a volume from its instance or deletes it, or it reads as zeros all at once. */
+  /** A volume is detached or deleted, or suddenly reads as zeros. */
   | (OfInstance & { readonly do: 'take-volume' | 'lose-volume' | 'wipe-volume' })
-  /** An instance of nobody's has the address of the group's first pet for so long. */
+  /** An unmanaged instance holds the address of the group's first pet for this long. */
   | (OfGroup & { readonly do: 'hold-address'; readonly ms: number })
-  /** So many messages are in the queue that the group works off. */
+  /** Sets the number of messages in the group's queue. */
   | (OfGroup & { readonly do: 'fill-queue'; readonly messages: number })
-  /** The group's metric has this value from now on, or falls silent. `history`: it had about this value for so many minutes. */
+  /** Sets the group's metric from now on, or stops it. `history` is the number of past minutes with about this value. */
   | (OfGroup & { readonly do: 'report-load'; readonly value?: number; readonly history?: number })
-  /** The alias stands for a new image, and the group's `Refresh` is due. */
+  /** The alias resolves to a new image, and the group's `Refresh` is due. */
   | (OfGroup & { readonly do: 'publish-image'; readonly bad?: true })
   /** The group's `Refresh` is due. */
   | (OfGroup & { readonly do: 'refresh' })
   | { readonly do: 'fault'; readonly rule: FaultRule }
-  /** The next call of a function waits so long, its process frozen; `before`: the next of this method of its store. */
+  /** The next call of a function is suspended for this long. With `before`, that is its next call of this store method. */
   | { readonly do: 'freeze-process'; readonly ms: number; readonly before?: string };
 
 /** What happens around a group. */
@@ -178,24 +178,24 @@ export type Hazard =
   /** The group's queue, metric, requests and CPU have this value from now on, or fall silent. */
   | (OfGroup & { readonly do: 'set-load'; readonly value?: number })
   | { readonly do: 'set-alarm'; readonly name: string; readonly state: AlarmState }
-  /** For so long, the status checks of all instances in the zone fail or have no verdict. */
+  /** For this long, the status checks of all instances in the zone fail or have no verdict. */
   | {
       readonly do: 'fail-zone';
       readonly zone: string;
       readonly how: 'impair' | 'silence';
       readonly ms: number;
     }
-  /** For so long, EC2 reclaims new Spot instances during their boot, or new instances answer no command. */
+  /** For this long, EC2 reclaims new Spot instances during their boot, or new instances answer no command. */
   | { readonly do: 'reclaim-boots' | 'cut-off-launches'; readonly ms: number };
 
 /** What operators do to a control plane itself. */
 export type Operation =
-  /** Items are written by release 1 or 2; warm functions start anew. */
+  /** Release 1 or 2 writes the items from now on, and all functions start cold. */
   | { readonly do: 'deploy'; readonly plane: PlaneName; readonly release: 1 | 2 }
   | { readonly do: 'deploy-machines'; readonly plane: PlaneName; readonly previous: boolean }
-  /** Whoever answers for hooks dies, or works again; what it was asked meanwhile is lost. */
+  /** The hook handler dies or recovers. The requests that it got meanwhile are lost. */
   | { readonly do: 'answer-hooks'; readonly alive: boolean }
-  /** No sweep runs for so long. That lets a day pass at little cost. */
+  /** No sweep runs for this long. That lets a day pass at little cost. */
   | { readonly do: 'pause-sweeps'; readonly ms: number }
   | { readonly do: 'stop-execution'; readonly plane: PlaneName; readonly luck: number };
 
@@ -208,15 +208,15 @@ export type StackRequest = OfGroup & {
 
 export type Action = Command | Mishap | Hazard | Operation | StackRequest;
 
-/** One thing that happens, so many milliseconds after the start. */
+/** One action, with its time in milliseconds after the start. */
 export type Step = { readonly at: number } & Action;
 
-/** Everything that is decided before a run: the run itself only adds what follows from it. Plain JSON. */
+/** Everything that is decided before a run, as plain JSON. The run adds only the consequences. */
 export interface Story {
   readonly seed: number;
-  /** Clocks of functions differ by up to so much. */
+  /** The largest difference between the clocks of functions. */
   readonly skewMs: number;
-  /** Reads lag by up to so much somewhere in it; what nobody could know yet is no mistake. */
+  /** The largest lag of reads in the story. Witnesses excuse what the control plane could not know because of it. */
   readonly lagMs: number;
   /** Instances run models of their software. */
   readonly models: boolean;

@@ -2,7 +2,7 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group whose `Tags` change. */
+/** One story in this many has a group whose `Tags` change. */
 const ONE_IN = 29;
 const REST = 21;
 

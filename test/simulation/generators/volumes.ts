@@ -3,7 +3,7 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has pets with volumes that outlive them. */
+/** One story in this many has pets with volumes that outlive them. */
 const ONE_IN = 10;
 const REST = 3;
 
@@ -18,7 +18,7 @@ const CALLS = [
 ];
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'];
 
-/** A group of its own beside the others, by luck of its own, so that nothing else of the story moves. */
+/** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const volumesIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 5003 + 71));

@@ -3,7 +3,7 @@ import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import type { Step, Wanted } from './story.js';
 
-/** One story in so many, by the rest of its seed, has a group with members that wait until they are needed. */
+/** One story in this many has a group with a warm pool. */
 const ONE_IN = 13;
 const REST = 5;
 
@@ -11,7 +11,7 @@ const OF = { plane: 'one', group: 'pool' } as const;
 const CALLS = ['StartInstances', 'StartInstances', 'DeleteTags', 'StopInstances'];
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'];
 
-/** A group of its own beside the others, by luck of its own, so that nothing else of the story moves. */
+/** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const warmIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 6007 + 71));
@@ -31,7 +31,7 @@ export const warmIn = (seed: number, lengthMs: number): readonly Step[] => {
   ];
 };
 
-/** More are needed, or others: with trouble in the calls that start them, or just after somebody has touched the waiting ones. */
+/** The group grows or changes its config while the calls that start warm members fail, or just after a user has touched one. */
 const episodeOf = (luck: Dice, at: number, wanted: Wanted, version: number): readonly Step[] => {
   const soon = () => at + luck.upTo(4_000);
   const member = () => ({ ...OF, luck: luck.fraction() });

@@ -1,9 +1,9 @@
 import type { Mutant } from './index.js';
 
-/** What members that users set aside must be noticed by. */
+/** Mutants of protection, standby and detaching. */
 export const ASIDE_MUTANTS: readonly Mutant[] = [
   {
-    name: 'end protected members when a group shrinks',
+    name: 'terminate protected members when a group shrinks',
     file: 'lib/core/plan/remove/surplus.ts',
     find: 'const removable = tagged.filter((entry) => entry.protection === undefined);',
     replace: 'const removable = tagged;',
@@ -26,7 +26,7 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
     seed: 2,
   },
   {
-    name: 'end members that stand by',
+    name: 'terminate members in standby',
     file: 'lib/core/member/standing.ts',
     find: "'unknown', 'absent']);",
     replace: "'unknown', 'absent', 'standby']);",

@@ -1,6 +1,6 @@
 import type { Mutant } from './index.js';
 
-/** What evacuated zones must be noticed by. */
+/** Mutants of evacuations. */
 export const EVACUATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'launch into a zone that is evacuated',
@@ -11,7 +11,7 @@ export const EVACUATION_MUTANTS: readonly Mutant[] = [
     seed: 7,
   },
   {
-    name: 'leave a zone before others serve elsewhere',
+    name: 'leave a zone before the stand-ins are in service',
     file: 'lib/core/plan/remove/causes.ts',
     find: 'least: sizeOf(situation),\n      why: `',
     replace: 'least: sizeOf(situation) - 1,\n      why: `',

@@ -1,9 +1,9 @@
 import type { Mutant } from './index.js';
 
-/** What waits for answers of the user's must be noticed by. */
+/** Mutants of hooks. */
 export const HOOK_MUTANTS: readonly Mutant[] = [
   {
-    name: 'let members serve before their hook was answered',
+    name: 'put members in service before their hook was answered',
     file: 'lib/app/health/hold-for-hook.ts',
     find: 'if (against !== undefined) heard.set',
     replace: 'if (against === null) heard.set',

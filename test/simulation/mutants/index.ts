@@ -15,20 +15,20 @@ import { WARM_MUTANTS } from './warm.js';
 
 export interface Edit {
   readonly file: string;
-  /** Occurs exactly once in the file. */
+  /** This text occurs exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }
 
-/** A deliberate breakage of the code that keeps a promise; the simulation has to notice it. */
+/** A deliberate fault in the code that keeps a promise. The simulation has to notice it. */
 export interface Mutant extends Edit {
   /** What is broken. */
   readonly name: string;
-  /** Where a second guard keeps the same promise: that one, too. */
+  /** The edit for a second guard that keeps the same promise. */
   readonly also?: readonly Edit[];
-  /** The rule that has to notice it, beside others perhaps. */
+  /** The rule that has to fail. Others may fail too. */
   readonly rule: Rule;
-  /** The story in which it does. `npm run simulate:mutants -- --search` finds another. */
+  /** The story in which the rule fails. `npm run simulate:mutants -- --search` finds another. */
   readonly seed: number;
   /** The series of that story; `plain` when absent. */
   readonly series?: Series;
@@ -62,7 +62,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 19,
   },
   {
-    name: 'call gone what is young',
+    name: 'count a young absent instance as gone',
     file: 'lib/core/member/stale-reads.ts',
     find: 'Math.max(absentSince + ABSENT_TO_GONE_MS, launchedAt + OLDEST_READ_MS);',
     replace: 'absentSince + ABSENT_TO_GONE_MS + 0 * launchedAt;',
@@ -77,7 +77,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 34,
   },
   {
-    name: 'ignore the budget when healthy members go',
+    name: 'ignore the budget when healthy members are terminated',
     file: 'lib/core/plan/remove/guards.ts',
     find: '!(floor.why || places.mayCost(entry))',
     replace: '!floor.why',
@@ -118,7 +118,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 4,
   },
   {
-    name: 'launch one more than the ceiling',
+    name: 'launch one more than the maximum size',
     file: 'lib/core/plan/launch/plan-launches.ts',
     find: 'Math.min(size + standIns - filled, ceiling - alive),',
     replace:
@@ -127,7 +127,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 1,
   },
   {
-    name: 'tell of no order',
+    name: 'publish no event for an order',
     file: 'lib/app/pass/orders/write-orders.ts',
     find: 'const untold = state.group.orders.filter((order) => !order.told);',
     replace: "const untold = state.group.orders.filter((order) => !order.told && order.kind === 'launch');",
@@ -135,7 +135,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 1,
   },
   {
-    name: 'leave untold what a pass that died had ordered',
+    name: 'publish no event for the orders of a pass that died',
     file: 'lib/app/pass/orders/settle-orders.ts',
     find: '  await publishOrderEvents(state);\n',
     replace: '',
@@ -159,7 +159,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 1,
   },
   {
-    name: 'fill the place of what is merely absent',
+    name: 'replace a member that is only absent',
     file: 'lib/core/member/standing.ts',
     find: "if (member.absentSince !== undefined) return 'absent';",
     replace: "if (member.absentSince !== undefined) return 'gone';",
@@ -184,7 +184,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 2,
   },
   {
-    name: 'look again at no time of its own',
+    name: 'set no timer',
     file: 'lib/core/plan/plan-group.ts',
     find: 'return Math.min(FAR_AWAY, now.next());',
     replace: 'return FAR_AWAY;',
@@ -208,7 +208,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 8,
   },
   {
-    name: 'let one more go than the budget allows',
+    name: 'terminate one more than the budget allows',
     file: 'lib/core/spec/amount.ts',
     find: 'floor: Math.max(0, size - maxUnavailable), ceiling,',
     replace: 'floor: Math.max(0, size - maxUnavailable - 1), ceiling,',
@@ -249,7 +249,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 1,
   },
   {
-    name: 'let any member of a quorum go, and any number at once',
+    name: 'terminate any member of a quorum, and any number at once',
     file: 'lib/core/plan/quorum.ts',
     find: 'if (quorum === undefined) return { refusal',
     replace: 'if (situation) return { refusal',
@@ -276,7 +276,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LAW_MUTANTS,
   ...SILENT_MUTANTS,
   {
-    name: 'buy Spot before the base',
+    name: 'launch Spot before the on-demand base',
     file: 'lib/core/plan/launch/choose-pools.ts',
     find: "const onDemand = Math.min(count, Math.max(0, wanted['on-demand'] - there['on-demand']));",
     replace: 'const onDemand = 0;',
@@ -284,7 +284,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 8,
   },
   {
-    name: 'let what EC2 takes hold its place until it is gone',
+    name: 'launch no stand-in before an interrupted instance is gone',
     file: 'lib/core/plan/launch/plan-launches.ts',
     find: "inBucket(situation, 'leaving').filter((entry) => !isDisplaced(situation, entry)).length",
     replace:
@@ -308,7 +308,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 3,
   },
   {
-    name: 'take whatever carries our tags for a member',
+    name: 'count any instance with our tags as a member',
     file: 'lib/core/member/merge-observation.ts',
     find: 'description.token && ours.get(description.token);',
     replace: 'description.token ? ours.get(description.token) : {};',
@@ -324,7 +324,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 57,
   },
   {
-    name: 'trust that a page of EC2 has something on it',
+    name: 'assume that no page of EC2 is empty',
     file: 'lib/aws/ec2/describe.ts',
     find: 'for (const reservation of page.Reservations ?? []) {',
     replace:
@@ -333,7 +333,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 1,
   },
   {
-    name: 'look again at once until EC2 shows what its event told',
+    name: 'read again without a pause until EC2 confirms its event',
     file: 'lib/app/pass/look/look-at-group.ts',
     find: 'waited < EVENT_LAG_MS && !isShown(state, expects)',
     replace: '!isShown(state, expects)',
@@ -376,7 +376,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...HOOK_MUTANTS,
   ...WARM_MUTANTS,
   {
-    name: 'end members in the middle of their lifetime',
+    name: 'terminate members in the middle of their lifetime',
     file: 'lib/core/plan/remove/lifetime.ts',
     find: 'lifetimeSeconds * 1000',
     replace: 'lifetimeSeconds * 500',

@@ -1,6 +1,6 @@
 import type { Mutant } from './index.js';
 
-/** What a group that joins a running cluster must be noticed by. */
+/** Mutants of `Join`. */
 export const JOIN_MUTANTS: readonly Mutant[] = [
   {
     name: 'found a cluster instead of joining one',

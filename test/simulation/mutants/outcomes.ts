@@ -1,6 +1,6 @@
 import type { Mutant } from './index.js';
 
-/** Breakages that do nothing forbidden. Users only do not get what they asked for, or are told something false. */
+/** Mutants that do nothing forbidden, but give users a wrong outcome or a false status. */
 export const OUTCOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'launch an untried revision without a rollout',

@@ -1,6 +1,6 @@
 import type { Mutant } from './index.js';
 
-/** Breakages that terminate instances on a wrong premise. */
+/** Mutants that terminate instances on a wrong premise. */
 export const PREMISE_MUTANTS: readonly Mutant[] = [
   {
     name: "commit the template's old properties in a stack rollback",

@@ -1,9 +1,9 @@
 import type { Mutant } from './index.js';
 
-/** What sizes that follow a load must be noticed by. */
+/** Mutants of scaling. */
 export const SCALING_MUTANTS: readonly Mutant[] = [
   {
-    name: 'get smaller by a load that was not read',
+    name: 'scale in for a load that was not read',
     file: 'lib/core/scaling/follow-load.ts',
     find: '?? Number.POSITIVE_INFINITY) / source.perInstance;',
     replace: '?? 0) / source.perInstance;',
@@ -26,7 +26,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     seed: 5,
   },
   {
-    name: 'begin a size anew at each commit',
+    name: 'reset the size at each commit',
     file: 'lib/core/scaling/desired-size.ts',
     find: 'return followAll(group.scaled, {',
     replace: 'return followAll(group.status.revision === group.revision ? group.scaled : undefined, {',
@@ -34,7 +34,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     seed: 53,
   },
   {
-    name: 'take a surge for load',
+    name: 'mistake a surge for load',
     file: 'lib/core/scaling/desired-size.ts',
     find: 'return followAll(group.scaled, {',
     replace:
@@ -43,7 +43,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     seed: 11,
   },
   {
-    name: 'get smaller by a load that was low once',
+    name: 'scale in for a load that was low once',
     file: 'lib/core/scaling/follow-load.ts',
     find: 'const due = dueOf(lesser, scaleInAfterSeconds).find(({ at }) => at <= now)?.enough;',
     replace: 'const due = lesser.below;',
@@ -51,7 +51,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     seed: 5,
   },
   {
-    name: 'count the budget by the size to begin with',
+    name: 'compute the budget from the initial size',
     file: 'lib/core/plan/situation-of.ts',
     find: 'budget: budgetOf(spec, declaredSize(allocation)),',
     replace: 'budget: budgetOf(spec, spec.scaling ? group.declared : declaredSize(allocation)),',
@@ -59,7 +59,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     seed: 161,
   },
   {
-    name: 'get smaller in one step',
+    name: 'scale in without steps',
     file: 'lib/core/plan/remove/surplus.ts',
     find: 'if (spec.scaling === undefined) return',
     replace: 'if (spec) return',

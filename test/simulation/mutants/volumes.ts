@@ -1,6 +1,6 @@
 import type { Mutant } from './index.js';
 
-/** Of volumes that outlive their instances. */
+/** Mutants of volumes that outlive their instances. */
 export const VOLUME_MUTANTS: readonly Mutant[] = [
   {
     name: 'launch a pet in any zone, wherever its volumes are',
@@ -11,7 +11,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     seed: 13,
   },
   {
-    name: 'make a volume though one is on record',
+    name: 'create a volume although one is on record',
     file: 'lib/core/plan/disks-for-slot.ts',
     find: 'const record = (group.volumes ?? []).find((one) => one.slot === slot && one.name === name);',
     replace:
@@ -28,7 +28,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     seed: 23,
   },
   {
-    name: 'forget the volumes of others when one is made',
+    name: 'forget the other volumes when one is created',
     file: 'lib/app/pass/volumes/create-volumes.ts',
     find: 'volumes: [...(state.group.volumes ?? []), record],',
     replace: 'volumes: [record],',
@@ -36,7 +36,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     seed: 3,
   },
   {
-    name: 'take whoever comes back with its disk for dead',
+    name: 'count a member that returns with its disk as dead',
     file: 'lib/app/pass/cluster/tidy-cluster.ts',
     find: '(member) => !isReturning(places, member) ||',
     replace: '(member) => true || isReturning(places, member) ||',

@@ -10,7 +10,7 @@ export const WARM_MUTANTS: readonly Mutant[] = [
     seed: 70,
   },
   {
-    name: 'take a warm member that has waited long for a failed one',
+    name: 'count a warm member that has waited long as failed',
     file: 'lib/core/plan/warm/plan-warm.ts',
     find: "if (warm !== 'preparing') return undefined;",
     replace: "if (warm !== 'preparing' && now.instant - member.launchedAt < 600_000) return undefined;",

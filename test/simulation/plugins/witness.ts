@@ -211,7 +211,7 @@ export const pluginWitness = (
     },
     named: (id: string) => named.add(id),
     excuse: (machine: Machine) => excused.add(machine),
-    /** Holdfast has ordered its end, and has it on record as gone. */
+    /** Holdfast has ordered the instance's termination, and has it on record as gone. */
     wasDestroyed: (machine: Machine) =>
       recordOf(machine)?.destroyedByUs === true && recordOf(machine)?.goneAt !== undefined,
     hasMembers: () => [...records.values()].some(({ goneAt }) => goneAt === undefined),

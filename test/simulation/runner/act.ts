@@ -12,11 +12,11 @@ import { ON_INSTANCE } from './mishaps.js';
 import { requestOfStack } from './stack.js';
 import type { SimulatedWorld } from './world.js';
 
-/** Does one thing of a story. What is impossible at that moment is noted and left. */
+/** Runs one step of a story. A step that is impossible at that moment is logged and skipped. */
 export const act = (world: SimulatedWorld, action: Action): void => {
   world.note(`> ${JSON.stringify(action)}`);
   world.stepsDone += 1;
-  // What this ends may have begun since the last look.
+  // The step may end a state that began after the last observation.
   world.truth.look();
   if (canFailRollout(action, world.story)) world.trouble.isHarmed = true;
   try {
@@ -106,7 +106,7 @@ const perform = (world: SimulatedWorld, action: Action): void => {
       planes[action.plane].release = action.release;
       if (action.release === 2) planes[action.plane].newestRelease = 2;
       planes[action.plane].forget();
-      // A sweep that starts anew has lost the health checks that the last one sent.
+      // A sweep that starts cold has lost the health checks that the last one sent.
       world.trouble.note();
       return;
     case 'deploy-machines':
@@ -151,7 +151,7 @@ const harmVolume = (
 
 const DAY_MS = 86_400_000;
 
-/** The newest image is what the alias stands for. */
+/** The alias resolves to the newest image. */
 const publishImage = (world: SimulatedWorld, action: Extract<Mishap, { do: 'publish-image' }>): void => {
   world.cloud.ec2.changeWorld((known) => {
     const copies = known.images
@@ -162,7 +162,7 @@ const publishImage = (world: SimulatedWorld, action: Extract<Mishap, { do: 'publ
   makeRefreshDue(world, action);
 };
 
-/** To spare the story a day, the last look-up is dated back. */
+/** The last resolution is dated back, so that the story need not last a day. */
 const makeRefreshDue = (
   { clock, planes }: SimulatedWorld,
   { plane, group }: Extract<Mishap, { do: 'publish-image' | 'refresh' }>,
@@ -204,7 +204,7 @@ const namedBy = (world: SimulatedWorld, command: Exclude<Command, Upload>): stri
   return detached[Math.floor(command.luck * detached.length)]?.instance ?? chosen(world, command);
 };
 
-/** Known refusals are fine; what nobody has thought of is not. */
+/** Known refusals are accepted. An unexpected error is a violation. */
 const ask = (world: SimulatedWorld, command: Exclude<Command, Upload>): void => {
   const request = requestOf(command, () => namedBy(world, command));
   const { method, params } = request;
@@ -228,7 +228,7 @@ const aliasOf = (command: Command): string | undefined => {
 
 const INTERNAL = -32603;
 
-/** The words of faults that were put in. */
+/** The messages of injected faults. */
 const isTrouble = (message: string): boolean =>
   /timed out|time-out|killed|unavailable|does not answer|throttl|Rate exceeded/i.test(message);
 

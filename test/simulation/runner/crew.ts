@@ -6,7 +6,7 @@ import type { Counts } from '../witnesses/checks.js';
 import type { Violation } from '../witnesses/violation.js';
 import { withBundled } from './bundled.js';
 
-/** How the story of one seed went. */
+/** The result of one seed's story. */
 export interface Report {
   readonly seed: number;
   readonly digest: string;
@@ -16,7 +16,7 @@ export interface Report {
   readonly pairs: readonly string[];
 }
 
-/** What a worker is told: its seeds are `from`, `from + step`, … below `to`. */
+/** The seeds of one worker: `from`, `from + step`, … below `to`. */
 export interface Shift {
   readonly from: number;
   readonly to: number;

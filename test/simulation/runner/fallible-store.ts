@@ -7,8 +7,8 @@ import type { SdkCall } from '../../../lib/local/route-client.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 
 /**
- * A table in trouble: its callers killed, throttled, unanswered, its answers lost or its writes late, by the cloud's
- * rules for `DynamoDB`. The operation's name is the store's method.
+ * A table with the cloud's faults for `DynamoDB`: callers are killed or throttled, answers are lost, and writes are late.
+ * The name of the store's method is the name of the operation.
  */
 export const fallible = (
   store: GroupStore,
@@ -24,14 +24,14 @@ export const fallible = (
   return hooked(store, async (method, next) => {
     const call: SdkCall = { service: 'DynamoDB', operation: method, input: undefined };
     const invocation = currentInvocation();
-    // Late, it is still this invocation's.
+    // A late write still belongs to this invocation.
     const effect = () => (invocation === undefined ? next() : runAs(invocation, next));
     await before(call);
     const inTrouble = () =>
       broken(call, effect).catch((error: unknown) => {
         throw tableError(error);
       });
-    // The interceptors give what `next` gave.
+    // The interceptors return the result of `next`.
     return (await guard(call, inTrouble)) as Awaited<ReturnType<typeof next>>;
   });
 };

@@ -12,10 +12,10 @@ interface Asked {
   readonly token: string;
 }
 
-/** A program of the user's that is asked by events, or as a hook's `Function`, before members serve and end. What it is asked while it is dead is lost. */
+/** A user's hook handler, called by events or as a hook's `Function`. Requests that arrive while it is dead are lost. */
 export class HookHandler {
   alive = true;
-  /** It answers for new members only: whoever ends must not wait for it for ever. */
+  /** The handler answers only for new members. A termination must not wait for it forever. */
   prepares = false;
 
   constructor(

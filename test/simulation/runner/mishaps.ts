@@ -15,7 +15,7 @@ interface Details {
 const PROTECTED_MS = 240_000;
 const UNTAGGED_MS = 180_000;
 
-/** What others do to an instance, and what happens to it. */
+/** What other actors do to an instance, and how it fails. */
 export const ON_INSTANCE: Readonly<
   Record<OnInstance, (world: SimulatedWorld, id: string, details: Details) => void>
 > = {
@@ -43,12 +43,12 @@ export const ON_INSTANCE: Readonly<
     ec2.others.shutDown(id);
     truth.finished.add(id);
   },
-  // Operators take it away again, or nothing could end it.
+  // An operator removes the protection later, or the instance could never be terminated.
   protect: ({ cloud: { clock, ec2 } }, id) => {
     ec2.others.protect(id);
     clock.at(clock.now() + PROTECTED_MS, () => ec2.others.protect(id, false));
   },
-  // Without `holdfast.stack`, another control plane with a group of that id would adopt it: only groups with an id of their own lose that.
+  // Without `holdfast.stack`, another control plane with a group of that ID would adopt it. So only groups with a unique ID lose that tag.
   untag: ({ cloud: { clock, ec2 }, truth }, id, { tag = 'infrakit.group', ms = UNTAGGED_MS }) => {
     const value = ec2.instance(id)?.tags[tag];
     if (value === undefined) return;

@@ -21,7 +21,7 @@ import { PREVIOUS_HEALTH_CHECK, PREVIOUS_ROLLING_UPDATE } from '../../support/pr
 import type { PlaneName } from '../generators/story.js';
 import type { HealthAnswers } from '../witnesses/health-answers.js';
 
-/** The control plane's name, by what stories call it. */
+/** The name of each control plane, by its name in stories. */
 export const STACKS: Readonly<Record<PlaneName, string>> = { one: 'holdfast-a', two: 'holdfast-b' };
 
 const PREVIOUS = { 'health-check': PREVIOUS_HEALTH_CHECK, 'rolling-update': PREVIOUS_ROLLING_UPDATE };
@@ -41,7 +41,7 @@ export interface Plane extends Deployed {
   /** What the group API would answer now. No fault strikes these calls, and they leave no trace in the story. */
   describe(group: string): Promise<GroupView>;
   history(group: string): Promise<readonly RevisionView[]>;
-  /** Warm functions forget what they know. */
+  /** Makes all functions start cold. */
   forget(): void;
   deployMachines(previous: boolean): void;
 }
@@ -49,11 +49,11 @@ export interface Plane extends Deployed {
 export interface PlaneOptions {
   readonly cloud: LocalCloud;
   readonly name: PlaneName;
-  /** What functions of different sandboxes think the time is. */
+  /** The clock of the functions, which differs between sandboxes. */
   readonly clock: Clock;
-  /** Breaks and watches the calls of a function on its table. */
+  /** Adds faults and witnesses to a function's calls on its table. */
   readonly around: (table: MemoryTable, store: GroupStore) => GroupStore;
-  /** Watches what its functions read of loads. */
+  /** Observes the loads that the functions read. */
   readonly aroundQueues: (queues: Queues) => Queues;
   readonly aroundMetrics: (reader: MetricReader) => MetricReader;
   readonly health: HealthAnswers;
@@ -66,7 +66,7 @@ export interface PlaneOptions {
 /** As in the template, `reconcile` knows no teams. */
 const TEAMS = { shop: { groups: ['shop'], profiles: ['app-2'] } };
 
-/** A made-up public key, with which nobody signs. */
+/** A made-up public key, whose private key signs nothing. */
 const SIGNERS = { threshold: 1, keys: [`ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'B'.repeat(43)} nobody`] };
 
 /** Parses each revision once for all functions of a control plane, however often they crash. The hash covers the whole stored spec. */
@@ -121,13 +121,13 @@ export const deployPlane = async ({
             ...(of === 'group-api' ? { [ENVIRONMENT.teams]: JSON.stringify(TEAMS) } : {}),
           },
           {
-            // All its functions call by the same ones: a thousand worlds are made of them.
+            // All functions share the same clients, because a run creates thousands of worlds.
             clients: cloud.clients(`${stack}-function`),
             clock,
             random: cloud.random,
             log: { info: log('info'), warn: log('warn'), error: log('error') },
             store: around(table, store),
-            // Nobody reads them here: stories set the states of their alarms.
+            // The metrics are not read here: stories set the states of their alarms.
             writeMetrics: () => {},
           },
         );
@@ -146,7 +146,7 @@ export const deployPlane = async ({
         try {
           return await task(event, context);
         } finally {
-          // Its process has died: the next starts from nothing.
+          // The process has died, so the next invocation starts cold.
           if (currentInvocation()?.killed !== undefined) warm.delete(of);
         }
       };

@@ -5,15 +5,15 @@ import type { Violation } from '../witnesses/violation.js';
 import { act } from './act.js';
 import { startSimulatedWorld, type Watching } from './world.js';
 
-/** How a story went. The same story gives the same outcome, byte for byte. */
+/** The result of a story. The same story gives the same outcome, byte for byte. */
 export interface Outcome {
   readonly violations: readonly Violation[];
   readonly counts: Counts;
   /** The pairs of features that acted together, if they were asked for. */
   readonly pairs: readonly string[];
-  /** Of everything that happened. */
+  /** A hash of the trace. */
   readonly digest: string;
-  /** What happened. */
+  /** The trace. */
   readonly lines: readonly string[];
 }
 
@@ -47,7 +47,7 @@ export const runStory = async (story: Story, watching?: Watching): Promise<Outco
 
 type World = Awaited<ReturnType<typeof startSimulatedWorld>>;
 
-/** Up to a time, or to the first violation. */
+/** Advances the clock to a time, or to the first violation. */
 const advanceTo = async ({ clock, violations }: World, time: number): Promise<void> => {
   clock.at(time, () => {});
   await clock.runUntil(() => violations.length > 0 || clock.now() >= time, { limitMs: time - clock.now() });

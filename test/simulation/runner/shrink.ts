@@ -2,10 +2,10 @@ import type { Story } from '../generators/story.js';
 import type { Rule } from '../witnesses/violation.js';
 import { runStory } from './run-story.js';
 
-/** How often a story is played again to make it shorter. */
+/** The largest number of runs for reducing a story. */
 const MOST_RUNS = 200;
 
-/** Which steps of a story are enough to break the rule: halves are left out first, then ever less. */
+/** Finds steps of a story that are enough to break the rule. It leaves out halves first, and then ever smaller parts. */
 export const shrink = async (story: Story, rule: Rule): Promise<readonly number[]> => {
   let kept = story.steps.map((_, index) => index);
   let runs = 0;

@@ -3,7 +3,7 @@ import { isForWarm } from '../../../lib/local/models/software.js';
 
 const PREPARING_MS = 40_000;
 
-/** Where no models run what boot scripts say: an instance that is to wait turns itself off at its first boot. */
+/** In stories without software models, makes a warm instance turn itself off at its first boot. */
 export const playWarmMachines = ({ ec2, clock }: LocalCloud): void => {
   const booted = new Set<string>();
   ec2.onBoot(({ id, userData }) => {

@@ -1,10 +1,10 @@
-/** Plays the stories of the seeds that its parent names, and tells how each went. */
+/** Runs the stories of the seeds that its parent names, and reports each result. */
 
 import { SERIES } from '../generators/series.js';
 import type { Report, Shift } from './crew.js';
 import { runStory } from './run-story.js';
 
-// Its parent may be stopped at any time.
+// The parent may be stopped at any time.
 process.once('disconnect', () => process.exit());
 process.once('message', (shift: Shift) => {
   void play(shift).then(() => process.exit(0));

@@ -43,7 +43,7 @@ import { playWarmMachines } from './warm-machines.js';
 /** 2026-01-01T00:00:00Z */
 const START = 1_767_225_600_000;
 
-/** Everything that a story happens in. */
+/** The cloud, the control planes and the witnesses of one story. */
 export interface SimulatedWorld extends Checks {
   readonly story: Story;
   readonly clock: VirtualClock;
@@ -55,31 +55,31 @@ export interface SimulatedWorld extends Checks {
   readonly trouble: Trouble;
   /** The pairs of features that have acted in one group at the same moment, if they were asked for. */
   readonly pairs: ReadonlySet<string>;
-  /** Answers for hooks. */
+  /** The handler that answers hooks. */
   readonly handler: HookHandler;
   readonly violations: Violation[];
   readonly counts: Counts;
   stepsDone: number;
   /** The faults have stopped. */
   isClosing: boolean;
-  /** What happened. */
+  /** The trace. */
   readonly lines: string[];
-  /** Of all lines. */
+  /** A hash of the trace. */
   digest(): string;
   /** Milliseconds since the start. */
   since(): number;
   note(line: string): void;
   /** EC2 has just announced that it reclaims this instance. */
   noteWarning(instance: string): void;
-  /** The next call of any function waits so long, or its next of this method of its store. */
+  /** Suspends the next call of any function for this long, or its next call of the store method `before`. */
   freezeProcess(ms: number, before?: string): void;
   pauseSweeps(ms: number): void;
-  /** A request to the group API, by a process of its own. */
+  /** Sends a request to the group API, in a process of its own. */
   ask<M extends Method>(plane: PlaneName, method: M, params: Params<M>, alias?: string): Promise<RpcResponse>;
   stop(): Promise<void>;
 }
 
-/** Quick, so that a story of half an hour has room for much. */
+/** These times are short, so that much can happen in half an hour. */
 const TIMING = {
   bootMs: 6_000,
   checksMs: 20_000,
@@ -87,7 +87,7 @@ const TIMING = {
   stoppingMs: 10_000,
   tagsFadeMs: 20_000,
 };
-/** What nobody need have noticed yet: a sweep and its probe, each a minute, and what they take. */
+/** The time for which a failure may stay unnoticed: a minute each for a sweep and its health check, plus their duration. */
 const BLIND_MS = 180_000;
 
 export interface Watching {
@@ -323,7 +323,7 @@ export const startSimulatedWorld = async (
 };
 
 const LOOK_MS = 5_000;
-/** While no sweep runs, the world is looked at every ten minutes. */
+/** While no sweep runs, the witnesses observe the world every ten minutes. */
 const MOST_SKIPPED = 119;
 
 const withScarceType = (faults: Faults): Faults => ({
@@ -331,7 +331,7 @@ const withScarceType = (faults: Faults): Faults => ({
   noCapacity: (place) => place.instanceType === SCARCE_TYPE || faults.noCapacity(place),
 });
 
-/** What users and the cloud itself call always works: they are not what is tested. */
+/** Calls by users and by the cloud itself always succeed, because they are not under test. */
 const onlyFunctions = (faults: ScriptedFaults): Faults => ({
   ...faults,
   call: (service, operation) => (currentInvocation() === undefined ? {} : faults.call(service, operation)),
@@ -351,7 +351,7 @@ const skewedClock = (clock: VirtualClock, { skewMs }: Story): Clock => ({
 /** Far more than all functions of a story make at one moment. */
 const MOST_CALLS_AT_ONCE = 20_000;
 
-/** Ends a function that calls and calls while no time goes by: nothing else would. */
+/** Ends a function that keeps making calls while no virtual time passes, which nothing else would. */
 const countCalls = (now: () => number, { check }: Checks): (() => void) => {
   let [at, calls] = [now(), 0];
   return () => {

@@ -98,7 +98,7 @@ const isAdvicePaused = ({ stack, truth, trouble, now }: OrderWitnessParts, group
   return standIns.length >= 2 && trouble.lastAt < first;
 };
 
-/** Advice is the only thing that could make this group launch or terminate an instance. */
+/** Only a rebalance recommendation could make this group launch or terminate an instance. */
 const needsNothing = ({ stack, table, truth, blindMs }: OrderWitnessParts, group: GroupRecord): boolean => {
   const properties = propertiesOf(table, group);
   const members = truth.members(stack, group.id);

@@ -4,14 +4,14 @@ import { type Allocation, declaredSize } from '../../../lib/core/spec/group-spec
 import type { MemoryTable } from '../../support/memory-store.js';
 import { isScheduleOpen } from '../generators/cron.js';
 
-/** What a user's words come to, counted here once more: the planner's own arithmetic is what is tested. */
+/** The limits that a document sets. They are computed again here, because the planner's arithmetic is under test. */
 export interface Allowance {
   readonly size: number;
   /** Around the edge of a schedule, `size` is the smallest size that may be in force, and this the largest. */
   readonly largest: number;
-  /** Members of use that voluntary disruption must leave. */
+  /** The minimum available: the members that voluntary disruption must leave in service. */
   readonly floor: number;
-  /** Instances that may exist. */
+  /** The maximum number of instances. */
   readonly ceiling: number;
   readonly places: readonly string[] | undefined;
 }
@@ -39,7 +39,7 @@ const share = (
   return typeof amount === 'string' ? round((Number.parseFloat(amount) * size) / 100) : Number(amount);
 };
 
-/** Of a group's Properties. `rolled`: what a roll in progress counts against, since what is declared beyond it comes last. */
+/** The limits by a group's Properties. `rolled` is the size that a running rollout works at, since growth comes after it. */
 export const allowanceOf = (properties: Json, rolled = Number.POSITIVE_INFINITY): Allowance => {
   const { Allocation, Updating, Repair, Spot } = Object(properties);
   const places: readonly string[] | undefined = Allocation.LogicalIDs;
@@ -47,7 +47,7 @@ export const allowanceOf = (properties: Json, rolled = Number.POSITIVE_INFINITY)
   const size = Math.min(declared, rolled);
   const surge = places === undefined ? share(Updating?.MaxSurge, declared, 0, Math.ceil) : 0;
   const unavailable = share(Updating?.MaxUnavailable, size, 1, Math.floor);
-  // One takes over from another, of the other market.
+  // A stand-in from the other market runs beside the member that it replaces.
   const first = places === undefined && (Repair?.LaunchFirst || Spot !== undefined) ? 1 : 0;
   return {
     size: declared,
@@ -63,10 +63,10 @@ export interface SizeLimits {
   readonly max: number;
 }
 
-/** Who decides may have read the clock so long before, or be ahead by as much. */
+/** A function may have read the clock this long before its decision, or be ahead by as much. */
 const ABOUT_NOW_MS = [-90_000, 0, 5_000];
 
-/** The limits of a group that scales, as they are about now; `undefined` for one that does not. */
+/** The limits of a group that scales, around the present time; `undefined` for one that does not. */
 export const limitsAbout = (properties: Json, now: number): readonly SizeLimits[] | undefined => {
   const { Scaling } = Object(properties);
   if (Scaling === undefined) return undefined;
@@ -100,13 +100,13 @@ interface ScalingWords {
 export const within = (size: number, { min, max }: SizeLimits): number => Math.min(max, Math.max(min, size));
 
 interface Sized {
-  /** What its load asks for. */
+  /** The size that the load needs. */
   readonly scaled?: { readonly size: number };
-  /** What was declared before the roll under way. */
+  /** The allocation from before the running rollout. */
   readonly basis?: Allocation;
 }
 
-/** What a group may do about now, at the size that is in force. */
+/** A group's limits around the present time, at the size that is in force. */
 export const allowanceInForce = (properties: Json, { scaled, basis }: Sized, now: number): Allowance => {
   const limits = limitsAbout(properties, now);
   if (limits === undefined)
@@ -132,7 +132,7 @@ export const rolledSize = (properties: Json, { basis }: Sized): number =>
     ? Number.POSITIVE_INFINITY
     : declaredSize(basis) || Number.POSITIVE_INFINITY;
 
-/** As many as it may ever have by this document. */
+/** The most instances that this document ever allows. */
 export const highestCeiling = (properties: Json): number => {
   const { Scaling } = Object(properties);
   if (Scaling === undefined) return allowanceOf(properties).ceiling;
@@ -141,7 +141,7 @@ export const highestCeiling = (properties: Json): number => {
   return allowanceOf({ ...Object(properties), Allocation: { Size } }).ceiling;
 };
 
-/** How many may go at once of so many, because there are too many. */
+/** The number of surplus instances that may be terminated at once. */
 export const largestStep = (properties: Json, there: number): number => {
   const { Updating, Scaling } = Object(properties);
   const budget = share(Updating?.MaxUnavailable ?? (Scaling?.Short && '25%'), there, 1, Math.floor);
@@ -154,7 +154,7 @@ export const perInstance = (track: Json): number => {
   return PerInstance ?? RequestsPerMinute ?? CPU;
 };
 
-/** Between which sizes a load leaves a group at last: a tenth is spare before it gets smaller. */
+/** The range in which a load finally leaves the size. A group scales in only when a tenth is spare. */
 export const sizesForLoad = (
   properties: Json,
   loadOf: (queueUrl: string) => number | undefined,

@@ -18,7 +18,7 @@ interface Parts extends Checks {
   readonly lagMs: number;
 }
 
-/** Looks at every call of a function before it has any effect: whom it names, and whether the ledger knows of it. */
+/** Checks every call of a function before it takes effect: the resources that it names, and whether the ledger has an order for it. */
 export const witnessCalls = (parts: Parts) => {
   const { cloud, planes, truth, check } = parts;
   const { adopted } = truth.exceptions;
@@ -87,7 +87,7 @@ export const witnessCalls = (parts: Parts) => {
     ) => {
       for (const id of Resources) {
         const tags = truth.tagsOf(id);
-        // It has ended, and its tags fade.
+        // The instance is terminated, and its tags fade.
         if (tags === undefined) continue;
         const owner = tags['holdfast.stack'];
         check(
@@ -95,7 +95,7 @@ export const witnessCalls = (parts: Parts) => {
           owner === undefined || owner === plane.stack,
           () => `${plane.stack} tags ${id} of ${owner}`,
         );
-        // Reads may not show yet that one which a user had chosen has lost that tag.
+        // Reads may not show yet that an instance which a user has chosen has lost that tag.
         if (owner === undefined)
           check(
             'stranger',
@@ -119,7 +119,7 @@ export const witnessCalls = (parts: Parts) => {
   return {
     call: ({ principal, operation, input }: AuthorisedCall): void => {
       const plane = Object.values(planes).find(({ stack }) => principal.startsWith(`${stack}-`));
-      // The SDK's own types stand behind the operation's name.
+      // The operation's name determines the SDK's type of the input.
       if (plane !== undefined) checks[operation]?.(plane, input as never);
     },
   };

@@ -20,9 +20,9 @@ import { isUnordered } from './truth.js';
 import { wrongPool } from './warm-witness.js';
 
 const MINUTE_MS = 60_000;
-/** Half an hour for launches that back off, twenty minutes each for a roll of a few, and some more. */
+/** This allows half an hour for launches that back off, twenty minutes for each small rollout, and a margin. */
 const LONGEST_MS = 90 * MINUTE_MS;
-/** A table of groups is at rest when nothing was open at three looks in a row. */
+/** The groups are at rest when nothing was open at three observations in a row. */
 const QUIET_LOOKS = 3;
 /** A group with a bad revision in force has to stay in service for longer: its rollout may be about to terminate a member. */
 const UP_LOOKS = 6;
@@ -47,7 +47,7 @@ export const close = async (world: SimulatedWorld): Promise<void> => {
   }
   startAll(world);
   reconnectAll(world);
-  // What was under way is killed by its own deadline, and its lease runs out.
+  // Running functions are killed at their deadline, and their leases expire.
   await clock.advance(3 * MINUTE_MS);
   await checkTagsInPlace(world);
   checkJointCommits(world);
@@ -100,7 +100,7 @@ const checkFoundedOnce = ({ story: { steps }, models, check }: SimulatedWorld): 
   );
 };
 
-/** Whatever became of a group that joined a cluster, it founded no other, and that one still decides. */
+/** A group that joined a cluster has founded no other, and the joined cluster still has its quorum. */
 const checkJoined = ({ story, models, truth, planes, check }: SimulatedWorld): void => {
   const hasJoined = story.steps.some(
     (step) =>
@@ -115,7 +115,7 @@ const checkJoined = ({ story, models, truth, planes, check }: SimulatedWorld): v
     );
 };
 
-/** Whoever stopped an instance starts it again: nothing else ends that. */
+/** The user who stopped an instance starts it again, because nothing else ends that state. */
 const startAll = ({ cloud: { ec2 } }: SimulatedWorld): void => {
   for (const { id, state } of ec2.instances()) if (state === 'stopped') ec2.others.start(id);
 };
@@ -174,8 +174,8 @@ const reconnectAll = ({ models, cloud }: SimulatedWorld): void => {
 };
 
 /**
- * EC2's checks come to a verdict. Until then a member that has served, or was adopted, is unknown, and nothing is done to one by itself: that
- * needs an operator.
+ * EC2's status checks reach a verdict. Until then a member that was healthy, or was adopted, is unknown, and only an operator can
+ * replace it.
  */
 const findChecksAgain = ({ cloud: { ec2 }, truth }: SimulatedWorld): void => {
   for (const { id, state, checks, checksEndAs } of ec2.instances()) {
@@ -184,7 +184,7 @@ const findChecksAgain = ({ cloud: { ec2 }, truth }: SimulatedWorld): void => {
   }
 };
 
-/** Thaw everything, and declare something that can be had. */
+/** Thaws everything, and commits documents that can converge. */
 const closingCommands = ({ planes, story }: SimulatedWorld): readonly Exclude<Command, Upload>[] =>
   Object.values(planes).flatMap((plane) => [
     { do: 'thaw-fleet' as const, plane: plane.name },
@@ -218,7 +218,7 @@ const keepsBadRevision = ({ keepsBadRevisions, steps }: Story, plane: PlaneName,
   return hasBadAlias || (last !== undefined && isFlawed(last.wanted));
 };
 
-/** With a config of its own, so that nothing held is left as it is; nothing in it waits for anybody. */
+/** The closing document has a new config, so that no held rollout applies to it, and nothing in it waits for a user. */
 const lastWanted = (steps: readonly Step[], plane: PlaneName, group: string): Wanted | undefined => {
   const wants = steps
     .flatMap((step) => ('wanted' in step && step.plane === plane ? step : []))
@@ -238,7 +238,7 @@ const lastWanted = (steps: readonly Step[], plane: PlaneName, group: string): Wa
   const { Schedules: _____, ...constant } = scaling ?? {};
   // Volumes that have grown never get smaller.
   const sizeGib = Math.max(...wants.map(({ disk }) => disk?.sizeGib ?? 0));
-  // Who comes later in a story may act earlier, or be refused: any of its configs may still be held after a failure.
+  // A later step of a story may take effect earlier, or be refused. So any of its configs may still be held after a failure.
   const newest = Math.max(...wants.map(({ version }) => version));
   // A small saving has to last 96 times as long.
   const soon: NonNullable<Wanted['scaling']> = constant.ScaleIn
@@ -255,7 +255,7 @@ const lastWanted = (steps: readonly Step[], plane: PlaneName, group: string): Wa
   };
 };
 
-/** Asks until it is granted: leases and tables may still be busy. */
+/** Repeats a request until it succeeds, since leases and tables may still be busy. */
 const insist = async (
   world: SimulatedWorld,
   plane: PlaneName,
@@ -279,7 +279,7 @@ const insist = async (
   }
 };
 
-/** As a refused commit asks, of instances that it would have to adopt. */
+/** Removes the group's tag from the unmanaged instances that a refused commit names, as its message asks. */
 const untagStrangers = ({ cloud: { ec2 } }: SimulatedWorld, refusal: string): void => {
   if (!refusal.includes('infrakit.group')) return;
   for (const { id, tags } of ec2.instances())
@@ -287,7 +287,7 @@ const untagStrangers = ({ cloud: { ec2 } }: SimulatedWorld, refusal: string): vo
       ec2.others.untag(id, ['infrakit.group']);
 };
 
-/** People restore what reads as zeros. */
+/** Users restore volumes that read as zeros. */
 const restoreVolumes = ({ cloud: { ec2 } }: SimulatedWorld): void => {
   for (const { id, holds, formats, state } of ec2.volumes())
     if (holds === 'zeros' && formats > 0 && state !== 'deleted') ec2.others.writeVolume(id, 'data');
@@ -414,7 +414,7 @@ const isLost = (truth: SimulatedWorld['truth'], plane: Plane, { id, status }: Gr
     [...plane.health.unreadable].some((why) => status.reasons.some((line) => line.includes(why)))) &&
   truth.members(plane.stack, id).every((member) => !truth.isAvailable(member.id));
 
-/** A rollout of the plane may never end. */
+/** Whether a rollout of the control plane may never end. */
 const isHalted = ({ truth, story }: SimulatedWorld, plane: Plane): boolean =>
   [...plane.table.groups.values()].some(
     (group) =>
@@ -422,7 +422,7 @@ const isHalted = ({ truth, story }: SimulatedWorld, plane: Plane): boolean =>
       (isLost(truth, plane, group) || keepsBadRevision(story, plane.name, group.id)),
   );
 
-/** Instances of ours that nobody knows of. */
+/** Checks for orphaned instances. */
 const strays = ({ cloud, truth }: SimulatedWorld, plane: Plane): readonly Open[] =>
   cloud.ec2.books
     .live()
@@ -432,7 +432,7 @@ const strays = ({ cloud, truth }: SimulatedWorld, plane: Plane): readonly Open[]
       const group = plane.table.groups.get(tagsAtLaunch['infrakit.group'] ?? '');
       if (group === undefined) return true;
       if (group.watch !== 'watched' || plane.table.instances.get(group.id)?.has(id)) return false;
-      // Without its group's tag it cannot be taken back: its user is told so, and it is nobody's.
+      // Without its group's tag the instance cannot be taken back. Its user is told so, and it stays unmanaged.
       if (truth.isDetached(id))
         return !truth.untagged.has(id) && !group.aside?.some(({ instance }) => instance === id);
       const isForeign = isUnordered(entry) || truth.isLeft(id, plane.stack, group.id);
@@ -456,7 +456,7 @@ const executions = async ({ cloud }: SimulatedWorld, plane: Plane): Promise<read
   return found;
 };
 
-/** Everybody whom we ended has an event that says why, and no event is without a reason. */
+/** Every termination has an event that gives its cause, and every event has a reason. */
 const checkEvents = async ({ cloud, planes, clock, truth, check }: SimulatedWorld): Promise<void> => {
   for (const plane of Object.values(planes)) {
     const told = new Map<string, Set<string>>();
@@ -472,7 +472,7 @@ const checkEvents = async ({ cloud, planes, clock, truth, check }: SimulatedWorl
         continue;
       const events = told.get(id);
       const isPublished = events?.has('instance.destroyed') || events?.has('instance.draining');
-      check('event', isPublished === true, () => `${plane.stack}: nothing tells why ${id} was ended`);
+      check('event', isPublished === true, () => `${plane.stack}: no event says why ${id} was terminated`);
     }
   }
 };

@@ -7,10 +7,10 @@ import type { Checks } from './checks.js';
 import type { OrderWitnessParts } from './order-witness.js';
 import { SKEW_MS } from './trouble.js';
 
-/** An order may be written so long after it was planned: a pass lives for a minute. */
+/** An order may be written this long after it was planned, because a pass lasts up to a minute. */
 export const PLANNED_MS = 60_000 + SKEW_MS;
 
-/** Zones that a group is to leave, surely. */
+/** The zones that are certainly evacuated for a group. */
 const closedTo = ({ evacuations }: GroupRecord, now: number): ReadonlySet<string> =>
   new Set(evacuationsNow(evacuations, now + SKEW_MS).map(({ zone }) => zone));
 
@@ -31,7 +31,7 @@ export const checkZones = (
     );
 };
 
-/** Whose stand-ins come first. */
+/** The members whose stand-ins are launched before they are terminated. */
 export const isLeavingZone = (group: GroupRecord, now: number) => {
   const closed = new Set(evacuationsNow(group.evacuations, now - PLANNED_MS).map(({ zone }) => zone));
   return ({ zone }: Pick<InstanceSight, 'zone'>): boolean => closed.has(zone);

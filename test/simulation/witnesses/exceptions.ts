@@ -9,7 +9,7 @@ export class Exceptions {
   readonly unprepared = new Set<string>();
   /** Members that were never healthy, and failed the last check of their rollout. A commit does not put them in service. */
   readonly failedOwnCheck = new Set<string>();
-  /** Members that stood by, were in an evacuated or failing zone, or were named while silent, at some time. Their stand-ins may be launched after they are back. */
+  /** Members that were ever in standby, in an evacuated or failing zone, or named while silent. Their stand-ins may be launched after they are back. */
   readonly stoodBy = new Set<string>();
   /** Warm members whose termination was ordered while their start was open. They do not count against the ceiling. */
   readonly overruled = new Set<string>();
@@ -23,7 +23,7 @@ export class Exceptions {
   readonly servedWith = new Set<string>();
   /** Instances whose group was unwatched while they ran. One that loses its tag meanwhile is no member any more. */
   readonly freed = new Set<string>();
-  /** When instances ended whose end is not on record yet. They still count as in service for a while. */
+  /** The termination times of instances whose termination is not on record yet. They still count as in service for a while. */
   readonly unheard = new Map<string, number>();
   /** Whether a group has a record of an instance. One that had both tags when its group was watched is a member by that record. */
   readonly isOnRecord: (stack: string, group: string, id: string) => boolean;

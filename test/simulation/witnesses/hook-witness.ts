@@ -1,10 +1,10 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { Checks } from './checks.js';
 
-/** A pass, a write that takes effect late, and clocks that differ. */
+/** This allows for a pass, a write that takes effect late, and clock skew. */
 const SLACK_MS = 130_000;
 
-/** No pass comes to its end and lets an instance wait for a hook longer than the three timeouts that can be asked for. */
+/** No pass ends while an instance has waited for a hook longer than the three timeouts that a handler can request. */
 export const checkDeadlines = (
   { id, orders, freeze, fleetFreeze }: GroupRecord,
   now: number,

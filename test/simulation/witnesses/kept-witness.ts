@@ -15,16 +15,16 @@ interface Parts extends Checks {
   readonly truth: SimulatedWorld['truth'];
 }
 
-/** So long has a member had its disk, and its group been declared as it is, before anybody has to know it. */
+/** The control plane must know a member's disk and its group's declaration once they have lasted this long. */
 const HEALTH_VALID_MS = 400_000;
 
 /**
- * Commands that take members out of a cluster's list: none may name one that comes back with its data, as its group is declared and its
- * volume is there. The members by the cluster's own books, the volumes by EC2's.
+ * No command may remove a member from its cluster's list if its slot is declared and its volume exists, because it returns with its
+ * data. Members are read from the cluster's model, and volumes from EC2's.
  */
 export const witnessKept = ({ cloud, models, planes, truth, check }: Parts) => {
   const { clock, ec2 } = cloud;
-  /** The member that served with each volume last, for long enough. */
+  /** The last member that was in service with each volume for long enough. */
   const served = new Map<string, string>();
   const look = () => {
     const voters = new Set(
@@ -44,7 +44,7 @@ export const witnessKept = ({ cloud, models, planes, truth, check }: Parts) => {
     const plane = Object.values(planes).find(({ stack }) => stack === tags['holdfast.stack']);
     const group = plane?.table.groups.get(tags['infrakit.group'] ?? '');
     if (volume === undefined || plane === undefined || group === undefined) return false;
-    // While no answer of the member arrives, nobody can know that its volume has its data.
+    // While no answer of the member arrives, the control plane cannot know that its volume has its data.
     if (!truth.exceptions.servedWith.has(volume.id)) return false;
     const { Allocation, Instance } = Object(propertiesOf(plane.table, group));
     return (
@@ -55,7 +55,7 @@ export const witnessKept = ({ cloud, models, planes, truth, check }: Parts) => {
       (Allocation?.LogicalIDs ?? []).includes(tags['infrakit.logical_id'])
     );
   };
-  /** Who served last with the volumes of a server, which is known as `id=address`. */
+  /** The last member in service with the volumes of a server, which is known as `id=address`. */
   const lastAt = (server: string) =>
     ec2
       .volumes()

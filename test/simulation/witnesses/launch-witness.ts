@@ -15,14 +15,14 @@ interface Parts extends Checks {
   readonly note: (line: string) => void;
 }
 
-/** A ceiling holds on for what was ordered under it. */
+/** An earlier maximum size still applies to the launches that were ordered under it. */
 const ORDERED_MS = 900_000;
-/** Less than the shortest grace of any story. */
+/** This is less than the shortest grace of any story. */
 const YOUNG_MS = 20_000;
 
-/** Looks at every instance that EC2 starts, at the moment that it does. */
+/** Checks every instance at the moment at which EC2 launches it. */
 export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Parts): void => {
-  /** What was declared since an order could have been written that is still under way. */
+  /** The declarations since the oldest order that may still be open. */
   const declaredOf = (plane: Plane, group: string, orderedAt = Number.POSITIVE_INFINITY): readonly Json[] => {
     // A freeze keeps an order open for longer.
     const from = Math.min(cloud.clock.now() - ORDERED_MS, orderedAt - SKEW_MS);
@@ -32,11 +32,11 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
       ({ specHash }) => plane.table.specs.get(`spec ${specHash} of group "${group}"`)?.value.properties ?? [],
     );
   };
-  /** Instances that were lately terminated before they could fail, and without a word of EC2. */
+  /** Instances that were recently terminated before they could fail, and without a notice from EC2. */
   const wastedLaunches = ({ stack }: Plane, group: string): number =>
     truth
       .shown(stack, group, ORDERED_MS)
-      // What was declared is remembered for twice as long, so also what these were ordered by.
+      // Declarations are remembered for twice as long, which includes those that these instances were ordered under.
       .filter(({ launchedAt }) => launchedAt > cloud.clock.now() - ORDERED_MS / 2)
       .filter(({ id, endedBy }) => endedBy === 'api' && !truth.leaving.has(id))
       .filter(({ launchedAt, endedAt = launchedAt }) => endedAt - launchedAt < YOUNG_MS).length;

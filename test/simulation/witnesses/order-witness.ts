@@ -41,7 +41,7 @@ export interface OrderWitnessParts extends Checks {
   readonly health: HealthAnswers;
   /** How old a read of EC2 may be. */
   readonly lagMs: number;
-  /** How long what happened may be unknown to anybody: sweep, probe and the story's lag. */
+  /** How long a failure may stay unnoticed: a sweep, a health check and the story's lag. */
   readonly blindMs: number;
   readonly note: (line: string) => void;
 }
@@ -53,7 +53,7 @@ interface Seen {
 
 type EndOrder = Exclude<Order, LaunchOrder | StartOrder>;
 
-/** Stands between a function and the table: every order that is written must be right, by the world as it is. */
+/** Wraps a function's store, and checks every order that is written against the true state of the world. */
 export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): GroupStore => {
   const { stack, table, truth, check } = parts;
   const { exceptions } = truth;
@@ -71,12 +71,12 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
   const choose = (adopting: readonly string[] = [], { configHash }: GroupRecord) => {
     for (const id of adopting) {
       exceptions.adopted.set(id, configHash);
-      // No hook is asked about what is adopted.
+      // No hook runs for an adopted instance.
       exceptions.unprepared.delete(id);
     }
   };
 
-  /** Their stand-ins may come when the zone is open again. */
+  /** Their stand-ins may be launched after the evacuation has ended. */
   const noteLeaving = (group: GroupRecord) => {
     const isLeaving = isLeavingZone(group, parts.now());
     for (const sight of truth.members(stack, group.id))
@@ -159,7 +159,7 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
     putHook: async (group, id, field, value, before) => {
       if (field === 'serviceAnswer' && Object(value).result === 'done') exceptions.unprepared.delete(id);
       const isWritten = await store.putHook(group, id, field, value, before);
-      // From here on, also when EventBridge never takes the question.
+      // The wait begins here, also when EventBridge never accepts the hook's event.
       if (isWritten && field === 'serviceWait' && before === undefined) exceptions.unprepared.add(id);
       return isWritten;
     },
@@ -199,7 +199,7 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       const before = table.groups.get(id);
       const after = await store.update(id, change, guard);
       if (before !== undefined) checkCommit(parts, before, after);
-      // Who stands by from this write on has its stand-in ordered by the same.
+      // The write that begins a standby also orders its stand-in.
       const { aside = [] } = after;
       for (const { instance, since } of aside) if (since !== undefined) exceptions.stoodBy.add(instance);
       if (after.evacuations !== undefined) noteLeaving(after);
@@ -229,7 +229,7 @@ const hasTimedOut = ({ table, truth, now }: OrderWitnessParts, group: string, id
   return OnTimeout === 'continue' && now() - truth.ranAt(id) >= (parseDuration(Timeout) ?? Number.NaN);
 };
 
-/** Out of service, for as long as a user wants. */
+/** The member is out of service for as long as a user wants. */
 const standingBy = ({ aside = [] }: GroupRecord, at: number): ReadonlySet<string> =>
   new Set(
     aside
@@ -271,7 +271,7 @@ const checkLaunches = (
       hashes.includes(order.configHash) || isAsItLastRan(parts, group, order),
       () => `${name}: ordered ${order.configHash}, declared is ${group.configHash}`,
     );
-  // What EC2 refuses to end, and nobody wants any more, holds up no place.
+  // An undeclared instance that EC2 refuses to terminate holds no slot.
   const stuck = new Set<string>(
     group.orders.flatMap((it) => (it.kind === 'destroy' && it.blocked ? [it.instance] : [])),
   );
@@ -298,7 +298,7 @@ const checkLaunches = (
     .filter(({ id }) => places !== undefined || !namedSilent(parts, group).includes(id))
     .filter(({ id }) => places !== undefined || !truth.isBackWithin(id, parts.blindMs))
     .filter((sight) => places !== undefined || !isLeavingZone(group, parts.now())(sight));
-  // The instance that has a pet's address may be one that nobody could find: its order waits, and adds none.
+  // An instance that could not be adopted may hold a pet's address. The order then waits, and adds no instance.
   const held = new Set(live.flatMap(({ tags }) => tags['infrakit.logical_id'] ?? []));
   const waiting = new Set<string>(
     truth
@@ -313,7 +313,7 @@ const checkLaunches = (
     .filter(({ slot }) => slot === undefined || !held.has(slot))
     .reduce((sum, { id, count }) => sum + Math.max(0, count - truth.launchedBy(id)), 0);
   const outstanding = launching + starting;
-  // Those that are to wait are beside the size.
+  // Warm members do not count towards the size.
   if (added.some(({ warm }) => !warm))
     check(
       'ceiling',
@@ -324,7 +324,7 @@ const checkLaunches = (
     );
 };
 
-/** @returns those of use that go only because there are too many. */
+/** @returns the members in service that are terminated only as surplus. */
 const checkEnds = (
   parts: OrderWitnessParts,
   group: GroupRecord,
@@ -335,7 +335,7 @@ const checkEnds = (
   const { stack, truth, check, skip, blindMs } = parts;
   const name = `${stack} "${group.id}"`;
   if (group.watch === 'destroying') return [];
-  check('watch', group.watch === 'watched', () => `${name}: an end is ordered while ${group.watch}`);
+  check('watch', group.watch === 'watched', () => `${name}: a termination is ordered while ${group.watch}`);
   const allowance = allowanceNow(parts, group);
   const leaving = new Set(ending);
   const standing = standingBy(group, parts.now() + SKEW_MS);
@@ -386,7 +386,7 @@ const checkEnds = (
     check('cause', !isWanted || surplus, () => what);
     // An evacuation is not a scale-in: it uses no budget (docs/internals/protocol.md#evacuated-zones).
     if (isWanted && !isMoved) tooMany.push(instance);
-    // EC2 takes it anyway.
+    // EC2 reclaims the instance anyway.
     if (truth.taken.has(instance)) continue;
     const others = [
       ...unheard,
@@ -396,19 +396,19 @@ const checkEnds = (
           (truth.isAvailable(id) || (truth.wasAvailable(id) && truth.unchangedFor(id) <= blindMs)),
       ),
     ];
-    // What was declared beyond a roll under way comes after it.
+    // Growth that was declared during a rollout comes after it.
     const size = Math.min(allowance.size, group.basis ? declaredSize(group.basis) : allowance.size);
     if (isMoved)
       check(
         'evacuated',
         others.length >= size,
-        () => `${what}: leaves ${others.length} of use, and ${size} are declared`,
+        () => `${what}: leaves ${others.length} in service, and ${size} are declared`,
       );
     check(
       'budget',
       others.length >= allowance.floor,
       () =>
-        `${what}: leaves ${others.length} of use (${others.map(({ id }) => id).join(', ')}), at least ${allowance.floor} must stay`,
+        `${what}: leaves ${others.length} in service (${others.map(({ id }) => id).join(', ')}), at least ${allowance.floor} must stay`,
     );
     checkQuorum(parts, instance, leaving, what);
   }
@@ -435,7 +435,7 @@ const checkRepairIsOn = (
   check('cause', truth.isAvailable(id), () => `${what}, though Repair.Enabled is false`);
 };
 
-/** Its place has another network interface by now. */
+/** The member's slot has another network interface by now. */
 const isElsewhere = (properties: Json, slot: string | undefined, has: string): boolean => {
   const { NetworkInterfaceIds: declared } = Object(Object(Object(properties).Instance).Properties);
   return declared !== undefined && slot !== undefined && declared[slot] !== has;

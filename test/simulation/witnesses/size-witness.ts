@@ -25,13 +25,13 @@ export interface SizeWitness {
   readonly watchStore: (store: GroupStore, table: MemoryTable) => GroupStore;
 }
 
-/** What a queue truly held when it was read; `undefined` when whoever asked was not answered. */
+/** The true length of a queue when it was read; `undefined` when the read got no answer. */
 interface Reading {
   readonly at: number;
   readonly messages: number | undefined;
 }
 
-/** In all of the time since then, from what was known at its beginning. */
+/** No reading of the period exceeded `most`, including the one that was in force at its start. */
 const wereEnough = (all: readonly Reading[], most: number, since: number): boolean => {
   const first = all.findLastIndex(({ at }) => at <= since + SKEW_MS);
   return first >= 0 && all.slice(first).every(({ messages = Number.NaN }) => messages <= most);
@@ -40,14 +40,14 @@ const wereEnough = (all: readonly Reading[], most: number, since: number): boole
 const isLeaving = (group: GroupRecord | undefined, instance: string): boolean =>
   group?.orders.some((order) => 'context' in order && order.instance === instance) ?? false;
 
-/** Watches sizes that follow a load: what was read of it, and what came of that. */
+/** Checks sizes that follow a load against the readings of that load. */
 export const witnessSizes = (parts: SizeWitnessParts): SizeWitness => {
   const { stack, messagesIn, now, check } = parts;
   const checkResize = witnessResizes(parts);
   const invocation = () => currentInvocation()?.requestId ?? '';
   /** The last reading of each invocation. */
   const readings = new Map<string, Reading>();
-  /** Of each group those that a pass has acted upon, oldest first. */
+  /** The readings that a pass has acted on, for each group, oldest first. */
   const known = new Map<string, Reading[]>();
 
   const isHeldAt = ({ held }: GroupRecord, size: number, limits: readonly SizeLimits[]): boolean =>
@@ -104,7 +104,7 @@ export const witnessSizes = (parts: SizeWitnessParts): SizeWitness => {
     const messages = readings.get(invocation())?.messages;
     if (is > was) {
       const needed = Math.ceil((messages ?? 0) / PerInstance);
-      // A load that swings gets what it had, one that climbs a fifth more, and only when it needs more than there are.
+      // A swinging load returns to its earlier size, and a climbing one gets a fifth more, but only when it needs more instances than exist.
       const most = Math.max(needed, Math.ceil(was * 1.2), largest.get(before.id) ?? 0);
       const isNeeded = limits.some((limit) => within(needed, limit) > was && within(needed, limit) <= is);
       check('growth', isNeeded && is <= most, () => `${what}; ${messages} there`);

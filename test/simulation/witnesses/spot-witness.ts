@@ -16,11 +16,11 @@ interface Ledger extends Checks {
   readonly table: MemoryTable;
   readonly truth: Truth;
   readonly now: () => number;
-  /** How long what happened may be unknown to anybody. */
+  /** How long a failure may stay unnoticed. */
   readonly blindMs: number;
 }
 
-/** No Spot is bought before the base is there, unless EC2 has said that it has no room for it. */
+/** No Spot instance is ordered before the on-demand base is complete, unless EC2 has reported insufficient capacity for it. */
 export const checkBase = (
   { stack, table, truth, now, blindMs, check }: Ledger,
   group: GroupRecord,
@@ -106,7 +106,7 @@ interface Parts extends Checks {
   readonly truth: Truth;
 }
 
-/** A warning, what was under way before it, and the stand-in. */
+/** The time for a warning, the work that was under way before it, and the stand-in. */
 const CALM_MS = 300_000;
 const OPERATIONS: ReadonlySet<string> = new Set([
   'freeze-process',
@@ -117,8 +117,8 @@ const OPERATIONS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Looks at a group at the moment when an instance ends that EC2 had announced to take. What is returned notes what troubles the
- * world, and is to be called often.
+ * Checks a group at the moment at which EC2 reclaims an instance after a warning. The returned function notes the active faults, and
+ * has to be called often.
  */
 export const witnessReclaims = (parts: Parts) => {
   const { cloud, faults, story, startedAt, planes, truth, check, skip } = parts;

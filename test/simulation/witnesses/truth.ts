@@ -14,17 +14,17 @@ const LIVE: ReadonlySet<string> = new Set(['pending', 'running', 'stopping', 'st
 export const isUnordered = ({ foreign, tagsAtLaunch }: BookEntry): boolean =>
   foreign || BY_HAND in tagsAtLaunch;
 
-/** The state of the world by the cloud's own books. What comes from the control plane's writes is in `exceptions`, and nowhere else. */
+/** The state of the world by the cloud's own records. Whatever comes from the control plane's writes is in `exceptions`. */
 export class Truth {
   readonly exceptions: Exceptions;
   readonly #cloud: LocalCloud;
   readonly #models: Models | undefined;
-  /** Since when each instance has been available or not, as far as it was looked at. */
+  /** Since when each instance has been available or unavailable, as far as it was observed. */
   readonly #since = new Map<string, { readonly available: boolean; readonly at: number }>();
-  /** EC2 has announced that it takes them, or advised to move them. */
+  /** Instances with an interruption warning or a rebalance recommendation. */
   readonly leaving = new Set<string>();
   readonly taken = new Set<string>();
-  /** When EC2 first advised to move each instance. */
+  /** When each instance got its first rebalance recommendation. */
   readonly advised = new Map<string, number>();
   /** Runners that have done their job and shut themselves down. */
   readonly finished = new Set<string>();
@@ -83,7 +83,7 @@ export class Truth {
   }
 
   /**
-   * Members that served and have ended, and nobody knows yet: the event is late, lost or stuck, and reads are older than the end.
+   * Members that were in service and are terminated, which the control plane cannot know yet: the event is late or lost, and reads lag.
    */
   endedUnheard(stack: string, group: string, blindMs: number): readonly InstanceSight[] {
     const since = this.#cloud.clock.now() - blindMs;
@@ -93,7 +93,7 @@ export class Truth {
     });
   }
 
-  /** To be called often: what changes between two looks is noticed at the second, or when somebody asks about it. */
+  /** Call this often. A change between two calls is noticed at the second, or when the instance is queried. */
   look(): void {
     const clusters = this.#clusters();
     for (const sight of this.#cloud.ec2.instances()) this.#note(sight, clusters);
@@ -111,7 +111,7 @@ export class Truth {
       this.#since.set(sight.id, { available, at: this.#cloud.clock.now() });
   }
 
-  /** Somebody has started it again so lately: its stand-in may still come. */
+  /** A user has restarted the instance so recently that its stand-in may still be launched. */
   isBackWithin(id: string, ms: number): boolean {
     return this.#cloud.clock.now() - (this.#startedAt.get(id) ?? Number.NEGATIVE_INFINITY) <= ms;
   }
@@ -124,7 +124,7 @@ export class Truth {
     return this.changedAt(`${stack} ${group}`);
   }
 
-  /** Looks at one instance now. */
+  /** Observes one instance now. */
   lookAt(id: string): void {
     const sight = this.#cloud.ec2.instance(id);
     if (sight !== undefined) this.#note(sight);
@@ -141,14 +141,14 @@ export class Truth {
     return this.#cloud.ec2.world().subnets.find(({ id }) => id === subnet)?.zone;
   }
 
-  /** Nobody's: its group let it go, and whoever watched that again could not find it by its tag. It is told of as foreign once it is shown. */
+  /** The instance lost its tag while its group was unwatched, so it was not adopted again. It is reported as foreign once it is listed. */
   isLeft(id: string, stack: string, group: string): boolean {
     return (
       this.exceptions.freed.has(id) && this.untagged.has(id) && !this.exceptions.isOnRecord(stack, group, id)
     );
   }
 
-  /** A user has taken it out of service, and its control plane has let it go. */
+  /** A user has detached the instance, and its control plane has released it. */
   isDetached(id: string): boolean {
     if (this.untagged.get(id)?.tag === 'holdfast.stack') return false;
     const tags = this.exceptions.stoodBy.has(id) ? this.tagsOf(id) : undefined;
@@ -160,12 +160,12 @@ export class Truth {
     return this.#ofGroup(stack, group).filter(({ tags }) => tags['holdfast.warm'] === undefined);
   }
 
-  /** Those that wait until they are needed. */
+  /** The group's warm members. */
   waiting(stack: string, group: string): readonly InstanceSight[] {
     return this.#ofGroup(stack, group).filter(({ tags }) => tags['holdfast.warm'] !== undefined);
   }
 
-  /** Of a live instance: those of a terminated one fade. */
+  /** The tags of a live instance. Those of a terminated one fade. */
   tagsOf(id: string): Readonly<Record<string, string>> | undefined {
     const sight = this.#cloud.ec2.instance(id);
     return sight !== undefined && LIVE.has(sight.state) ? sight.tags : undefined;
@@ -177,7 +177,7 @@ export class Truth {
       .filter(({ id, state, tags }) => LIVE.has(state) && this.#isOurs(id, stack, group, tags));
   }
 
-  /** Launched for a group, and not terminated for longer than that: somebody may still see them. */
+  /** The instances that were launched for a group, except those terminated more than `lagMs` ago, which no read shows any more. */
   shown(stack: string, group: string, lagMs: number): readonly BookEntry[] {
     const { clock, ec2 } = this.#cloud;
     return ec2.books
@@ -187,9 +187,9 @@ export class Truth {
   }
 
   /**
-   * Those that count against the ceiling. The stand-in of one that is stopped, or that EC2 has announced to take, comes first, a pet's does not.
-   * Of pets, with the `places` that are declared, one that nobody wants and that has lost its tag at some time holds up none (reads show late that it is back), nor does one
-   * that was adopted without a place: an operator is told of both.
+   * The members that count against the maximum size. Cattle that are stopped or have an interruption warning do not: their stand-in comes first.
+   * A pet outside the declared `places` does not count if it has ever lost its tag, since reads show late that the tag is back. Nor does one
+   * that was adopted without a slot. Both are reported to an operator.
    */
   takingRoom(stack: string, group: string, places: readonly string[] | undefined): readonly InstanceSight[] {
     return this.members(stack, group).filter(({ id, state, tags }) => {
@@ -214,7 +214,7 @@ export class Truth {
     return tagged && isAdopted();
   }
 
-  /** It runs with its disks, and its cluster reaches it and decides; without one, it passes its status checks. */
+  /** The instance runs with its disks, and its cluster reaches it and has a quorum. Without a cluster, it passes its status checks. */
   isAvailable(id: string): boolean {
     const sight = this.#cloud.ec2.instance(id);
     return sight !== undefined && this.#isAvailable(sight);
@@ -244,7 +244,7 @@ export class Truth {
     return disks;
   }
 
-  /** Whoever boots for a volume is of no use without it. */
+  /** An instance that was launched for a volume is not in service without it. */
   #hasDisks(id: string): boolean {
     const { ec2 } = this.#cloud;
     const wanted = this.disksOf(id);
@@ -255,32 +255,32 @@ export class Truth {
     );
   }
 
-  /** Its first launch: what EC2 shows as its launch time moves with each start. */
+  /** The time of the first launch. EC2's launch time moves with each start. */
   launchedAt({ id, launchedAt }: InstanceSight): number {
     return this.#cloud.ec2.books.get(id)?.launchedAt ?? launchedAt;
   }
 
-  /** When it first ran. */
+  /** When the instance first ran. */
   ranAt(id: string): number {
     return this.#cloud.ec2.books.get(id)?.ranAt ?? Number.POSITIVE_INFINITY;
   }
 
-  /** As long as EC2 describes it. */
+  /** The answer holds for as long as EC2 describes the instance. */
   isSpot(id: string): boolean {
     return this.#cloud.ec2.instance(id)?.spotRequest !== undefined;
   }
 
-  /** Whether it was ever of use. */
+  /** Whether the instance was ever in service. */
   wasAvailable(id: string): boolean {
     return this.#served.has(id);
   }
 
-  /** Instances that ever came of an order. */
+  /** The number of instances that an order has ever launched. */
   launchedBy(token: string): number {
     return this.#cloud.ec2.books.byToken(token).length;
   }
 
-  /** Milliseconds since it became what it is now; a long time when it was never looked at. */
+  /** Milliseconds since the instance's availability last changed. */
   unchangedFor(id: string): number {
     this.lookAt(id);
     const since = this.#since.get(id);

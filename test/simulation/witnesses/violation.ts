@@ -1,6 +1,6 @@
-/** Something happened that must never happen. */
+/** A broken rule. */
 export interface Violation {
-  /** Its short name; shrinking keeps to one. */
+  /** The rule's short name. A story is reduced only while it breaks the same rule. */
   readonly rule: Rule;
   readonly message: string;
   /** Milliseconds after the start. */
@@ -8,28 +8,29 @@ export interface Violation {
 }
 
 export const RULES = {
-  slot: 'never two live instances for one place of a pet',
-  ceiling: 'never more instances than declared and the surge',
+  slot: "a pet's slot never has two live instances",
+  ceiling: 'there are never more instances than declared plus the surge',
   churn: 'instances are not launched and terminated again and again',
-  token: 'never more instances by one order than it asked for',
-  ledger: 'never a launch or an end without an order on the ledger',
-  stranger: 'nothing that is not ours is touched',
+  token: 'an order never yields more instances than it requested',
+  ledger: 'nothing is launched or terminated without an order on the ledger',
+  stranger: 'no unmanaged resource is touched',
   untagged: 'no instance that lacks one of its two tags is terminated, started, stopped or given a volume',
   budget: 'voluntary disruption stays within the budget',
-  quorum: 'a quorum is never broken by us',
-  cause: 'nothing is destroyed without a cause in the world or a command',
+  quorum: 'Holdfast never breaks a quorum',
+  cause: 'nothing is terminated without a cause in the world or a command',
   unknown: 'no member is terminated because its health check has no answer',
   traffic: 'no healthy member is terminated while its target group sends it traffic, unless a user names it',
   undo: "a stack's rollback leaves the document that its update found",
-  silent: 'silent members that a user names go one at a time, after a stand-in or beside a healthy majority',
-  protected: 'no member that a user protects goes for a smaller size, a roll, its age or advice of EC2',
-  standby: 'no member that stands by is ended',
+  silent: 'named silent members are terminated one at a time, after a stand-in or beside a healthy majority',
+  protected:
+    'no protected member is terminated for a scale-in, a rollout, its age or a rebalance recommendation',
+  standby: 'no member in standby is terminated',
   forgotten: 'nothing stays set aside for longer than a user asked',
   evacuated:
-    'nothing is launched into an evacuated zone, and nobody leaves one before others are of use elsewhere',
-  warm: 'nobody is started who serves already, or waited with another config, and nobody is stopped who serves',
-  deadline: 'no end waits for a hook beyond its deadline',
-  unanswered: 'no member serves before its hook was answered',
+    'nothing is launched into an evacuated zone, and no member leaves one before its stand-in is in service',
+  warm: 'only warm members of the wanted config are started, and no instance in service is stopped',
+  deadline: 'no termination waits for a hook beyond its deadline',
+  unanswered: 'no member is in service before its hook was answered',
   gate: 'no rollout terminates a member in service while one of its alarms is not OK, or outside its window',
   drain:
     'a member in service gets its stop command before its termination, unless its rollout skips the drain',
@@ -45,21 +46,21 @@ export const RULES = {
   watch: 'no order is written for a group that is not watched',
   freeze: 'no order is written for a frozen group',
   limits: 'a size that changes by itself stays within its limits',
-  growth: 'a group grows by its load, its limits or a user: never by a surge, a roll or a commit',
-  unread: 'no group gets smaller by a load that was not read',
-  reset: 'a size that follows a load gets smaller when fewer were enough for long: no commit resets it',
-  step: 'a group that gets smaller by itself ends no more at once than the budget',
-  base: 'no Spot is bought before the on-demand base is there, while on-demand has room',
+  growth: 'a group grows for its load, its limits or a user, never for a surge, a rollout or a commit',
+  unread: 'no group scales in because its load could not be read',
+  reset: 'a group scales in only when fewer instances were enough for long, and no commit resets its size',
+  step: 'a group that scales in terminates no more instances at once than the budget allows',
+  base: 'no Spot instance is ordered before the on-demand base is complete, while on-demand has capacity',
   notice:
-    'what EC2 takes with notice leaves as many of use as the budget does, while there is room elsewhere',
-  disk: 'nobody is launched for a volume while another may write to it',
-  zone: 'nobody is launched in another zone than that of its volumes',
+    'the minimum available is in service when EC2 reclaims a warned instance, if other pools have capacity',
+  disk: 'no instance is launched for a volume while another may write to it',
+  zone: 'no instance is launched in another zone than that of its volumes',
   kept: 'no volume leaves the record, or gets another in its place, without a command',
   listed: 'no member leaves the list of its cluster while its disk comes back with another instance',
   late: 'no command changes a node long after it was sent',
   format: 'no disk is formatted again once a healthy member has had it',
   brake:
-    'no loop goes on: nothing is launched beside an instance that was never listed, or for endless advice',
+    'unlisted instances, repeated recommendations, reclaimed boots and mass failures slow down replacements',
   blame: 'a wait that Holdfast imposes is no failure of a rollout',
   down: 'a group whose last good revision could be healthy does not stay down',
   heal: 'a group with a permitted launch that works is healed, whatever else fails in its account',
@@ -71,12 +72,12 @@ export const RULES = {
   timer: 'without new input, no plan acts or changes its problems before its timer',
   accounted: 'every member that is due, and every empty place, has an action or a wait',
   poke: 'waking an idle group changes neither the cloud nor its status',
-  error: 'nothing fails with an error that nobody has thought of',
+  error: 'nothing fails with an unexpected error',
   event: 'everything refused or failed leaves an event, with its reason',
-  liveness: 'when the faults stop, everything becomes as declared',
-  rollout: 'every rollout comes to an end',
-  leftover: 'nothing is left over',
-  stall: 'time goes on',
+  liveness: 'when the faults stop, every group converges',
+  rollout: 'every rollout ends',
+  leftover: 'no resource is orphaned',
+  stall: 'virtual time advances',
 } as const;
 
 export type Rule = keyof typeof RULES;

@@ -21,7 +21,7 @@ const doubled = (group: GroupRecord | undefined): readonly string[] => {
   return places.filter((place, index) => places.indexOf(place) !== index);
 };
 
-/** Between a function and the table: what a pass writes forgets no volume, and puts none in the place of another. Users may. */
+/** Wraps a function's store. No write of a pass forgets a volume or replaces it with another; only users may do that. */
 export const watchVolumes = (store: GroupStore, table: MemoryTable, { check }: Checks): GroupStore => ({
   ...store,
   update: async (id, change, guard) => {
@@ -37,7 +37,7 @@ export const watchVolumes = (store: GroupStore, table: MemoryTable, { check }: C
   },
 });
 
-/** Volumes and who waits for them, by EC2's own books. */
+/** Checks volumes and the instances that wait for them, by EC2's own records. */
 export const witnessVolumes = ({ cloud, truth, check, skip }: Parts) => {
   const { ec2 } = cloud;
   const formatted = new Map<string, number>();
@@ -60,7 +60,7 @@ export const witnessVolumes = ({ cloud, truth, check, skip }: Parts) => {
         .instances()
         .filter((one) => one.id !== entry.id && one.state !== 'terminated')
         .filter((one) => bootDisks(one.userData).some((disk) => disk.volume === id))
-        // Nothing is attached to an instance that was left behind: it can write only to what it has already.
+        // Nothing is attached to an instance that was not adopted again, so it can write only to the volumes that it has.
         .find((one) => !isLeft(one.id, entry.id) || volume?.attachment?.instance === one.id);
       check(
         'disk',

@@ -4,7 +4,7 @@ import { propertiesOf } from './budget.js';
 import type { OrderWitnessParts } from './order-witness.js';
 import { mayBeOutdated } from './outdated.js';
 
-/** Who is started for good must have waited, with the config that is wanted. */
+/** An instance that is started for service must be a warm member with the wanted config. */
 export const checkStarts = (
   { stack, truth, check }: OrderWitnessParts,
   group: GroupRecord,
@@ -30,7 +30,7 @@ export const checkStarts = (
   }
 };
 
-/** Nobody who is ready and wanted is ended: serving nobody is no failure. */
+/** No ready warm member that is still wanted is terminated: being out of service is no failure. */
 export const checkWarmEnds = (
   { stack, table, truth, check, skip, blindMs, now }: OrderWitnessParts,
   group: GroupRecord,
@@ -76,7 +76,7 @@ const mayLaunchSteady = (
   );
 };
 
-/** What is wrong with the waiting members of a group at rest; `undefined` when nothing is. */
+/** What is wrong with the warm pool of a group at rest; `undefined` when nothing is. */
 export const wrongPool = (
   { truth, table, stack }: Pick<OrderWitnessParts, 'truth' | 'table' | 'stack'>,
   group: GroupRecord,

@@ -7,7 +7,7 @@ import type { OrderWitnessParts } from './order-witness.js';
 const REPAIRED_MS = 11 * 60_000 + 5_000;
 
 /**
- * The cattle that may have a stand-in beyond the ceiling: at least two members have failed or are silent, all in their zone, and a
+ * The cattle that may have a stand-in beyond the maximum size: at least two members have failed or are silent, all in their zone, and a
  * member elsewhere is healthy (docs/internals/protocol.md#failing-zones).
  */
 export const inFailingZone = ({ table, now }: OrderWitnessParts, group: GroupRecord): ReadonlySet<string> => {
