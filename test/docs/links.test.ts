@@ -45,9 +45,12 @@ describe('the index of the manual', () => {
     expect(unlisted(pagesBelow('docs'))).toEqual(['docs/README.md']);
   });
 
-  it.each(['start', 'tasks', 'reference', 'internals'])('is found to lack a new page in %s', (folder) => {
-    expect(unlisted([`docs/${folder}/new.md`])).toHaveLength(1);
-  });
+  it.each(['start', 'tasks', 'reference', 'internals'])(
+    'fails the check when it lacks a new page in %s',
+    (folder) => {
+      expect(unlisted([`docs/${folder}/new.md`])).toHaveLength(1);
+    },
+  );
 });
 
 describe('the version of the package', () => {

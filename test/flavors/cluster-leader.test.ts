@@ -80,7 +80,7 @@ describe('the leader of a cluster', () => {
     expect(check(ALL, [prints('rLr'), prints('rLr'), prints('Lrr')]).view).not.toHaveProperty('leaders');
   });
 
-  it("makes no successor current by its predecessor's entry", () => {
+  it('does not count a successor as current because its predecessor is listed', () => {
     const { view } = check(stored('i-0', 'i-8', 'i-9'), [prints('Lrr'), WAITING, ['stage booting']]);
     expect(view).toMatchObject({ current: { version: 8 } });
     expect(view).toHaveProperty('current.members', { [addressOf(0)]: 'i-0' });

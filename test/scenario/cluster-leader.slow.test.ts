@@ -94,7 +94,7 @@ describe('a cluster with a leader', () => {
     expect((await settled(world)).ids.filter((id) => [leader, ...replicas].includes(id))).toEqual([leader]);
   });
 
-  story('runs Stop on an unhealthy member, which exit code 65 keeps', async (world) => {
+  story('runs Stop on an unhealthy member, and keeps the member on exit code 65', async (world) => {
     const { ids, replicas } = await committed(world, { volumes: true, flavor: { Stop: 'exit 65' } });
     await world.advance(150);
     world.software().kill(replicas[0] ?? '');
@@ -237,7 +237,7 @@ describe('a cluster with a leader', () => {
     expect([losses(world), await told(world, ID, 'cluster.quorum-lost')]).toEqual([[1], []]);
   });
 
-  story('stops no named member on its volumes for a moment without answers', async (world) => {
+  story('stops no named member with volumes while health checks briefly get no answer', async (world) => {
     const { ids } = await committed(world, { volumes: true });
     await world.advance(150);
     const silence = (_: string, stdout: string) => stdout.replace('exit 0', 'exit 124');

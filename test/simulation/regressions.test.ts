@@ -21,7 +21,7 @@ const regressions = readdirSync(FOLDER)
   }));
 
 describe('the simulation', () => {
-  it.each(regressions)('holds every invariant in the story that once found $name', async ({ story }) => {
+  it.each(regressions)('holds every rule in the story of $name', async ({ story }) => {
     expect((await runStory(story)).violations).toEqual([]);
   });
 
@@ -32,14 +32,14 @@ describe('the simulation', () => {
     expect(second.digest).toBe(first.digest);
   });
 
-  it('holds every invariant in the first stories', async () => {
+  it('holds every rule in the first stories', async () => {
     for (let seed = 1; seed <= FIRST; seed += 1) {
       const { violations } = await runStory(storyOf(seed));
       expect(violations, `seed ${seed}: npm run simulate -- --seed ${seed}`).toEqual([]);
     }
   });
 
-  it('holds every invariant in the first crowded stories, each of which has one group', async () => {
+  it('holds every rule in the first crowded stories, each of which has one group', async () => {
     for (let seed = 1; seed <= FIRST; seed += 1) {
       const story = crowdedStoryOf(seed);
       expect(new Set(story.steps.flatMap((step) => ('group' in step ? [step.group] : []))).size).toBe(1);

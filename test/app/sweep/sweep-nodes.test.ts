@@ -76,7 +76,7 @@ beforeEach(async () => {
 });
 
 describe('sweepNodes', () => {
-  it('asks for all groups of a cluster by one command on three of its speakers, and reads it a minute later', async () => {
+  it('checks all groups of a cluster with one command on three speakers, and reads the result a minute later', async () => {
     Object.assign(says, { 'i-1': 'healthy', 'i-2': 'unhealthy', 'i-7': 'healthy' });
     expect(await sweeping()).toEqual({});
     expect(shell.sent).toEqual([{ document: 'parish-look', ids: ['i-1', 'i-2', 'i-3'] }]);
@@ -86,13 +86,13 @@ describe('sweepNodes', () => {
     });
   });
 
-  it('passes over speakers that are not Online', async () => {
+  it('skips speakers that are not Online', async () => {
     shell.offline = new Set(['i-1', 'i-3']);
     await sweeping();
     expect(shell.sent[0]?.ids).toEqual(['i-2', 'i-4']);
   });
 
-  it('calls one amiss that is unknown twice running, not once', async () => {
+  it('flags a node after two unknown results in a row', async () => {
     Object.assign(says, { 'i-1': 'healthy', 'i-7': 'healthy' });
     await sweeping();
     expect(await sweeping()).toMatchObject({ one: { amiss: [] } });
@@ -101,7 +101,7 @@ describe('sweepNodes', () => {
     expect(await sweeping()).toMatchObject({ one: { amiss: [], healthy: ['i-1', 'i-2'] } });
   });
 
-  it('calls nobody amiss at once when nobody answers or can be asked', async () => {
+  it('does not suspect a member at once when no health check is answered', async () => {
     await sweeping();
     shell.answer = () => ({ kind: 'running' });
     expect(await sweeping()).toMatchObject({ one: { amiss: [], healthy: [] } });

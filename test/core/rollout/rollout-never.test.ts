@@ -209,7 +209,7 @@ describe('a plan with a rollout never', () => {
     });
   });
 
-  it('orders for more than the eight rounds of a pass, or beyond its limits across them', () => {
+  it('needs more than the eight rounds of a pass, or exceeds its limits across them', () => {
     check(rollingSceneOf(false), (s) => {
       let now = s;
       let rounds = 0;

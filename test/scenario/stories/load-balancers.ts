@@ -307,7 +307,7 @@ export const loadBalancers = () =>
       },
     );
 
-    scenario.slow("it leaves targets alone that are another control plane's", async (world) => {
+    scenario.slow("it leaves another control plane's targets alone", async (world) => {
       const arn = await converged(world, 1);
       const theirs = world.neighbours?.instances.filter(
         ({ tags }) => tags['holdfast.stack'] === 'holdfast-b',
@@ -325,7 +325,7 @@ export const loadBalancers = () =>
     });
 
     scenario(
-      'it asks for each target group once a minute at rest, and wakes nobody',
+      'it reads each target group once a minute at rest, and wakes no group',
       async (world) => {
         const arn = await converged(world, 2);
         await world.commit({ ...balanced(1, [arn]), ID: 'other' });

@@ -165,7 +165,7 @@ export const followingLoad = () =>
 export const followingMetrics = () =>
   describe('scaling by metrics', () => {
     scenario(
-      "it follows its load balancer's requests, keeps its size while they cannot be read, and shrinks in a night without any",
+      "it follows its load balancer's requests, keeps its size while they cannot be read, and shrinks in a night without requests",
       async (world) => {
         const arn = world.cloud.elb.createTargetGroup({ name: 'web', healthyAfterMs: 20_000 });
         const requests = (value: number | undefined) =>
