@@ -1,10 +1,14 @@
 import { defineConfig } from 'vitest/config';
 
+/** These take too much of CI's time, so `HOLDFAST_MOTO=core` leaves them to `npm run test:slow`. */
+const COSTLY = ['test/moto/{clusters,real-nodes,try-aws}.test.ts'];
+
 /** The product as its users run it, on moto: an AWS that its authors did not write. `npm run test:aws`. */
 export default defineConfig(({ mode }) => ({
   test: {
     // The AWS provider takes 1.3 GB, so CI leaves Terraform to `npm run test:slow`.
     include: [mode === 'terraform' ? 'test/moto/terraform/*.test.ts' : 'test/moto/*.test.ts'],
+    exclude: process.env.HOLDFAST_MOTO === 'core' ? COSTLY : [],
     globalSetup: mode === 'terraform' ? ['test/moto/terraform/setup.ts'] : [],
     environment: 'node',
     env: { NODE_NO_WARNINGS: '1', TZ: 'UTC', AWS_EC2_METADATA_DISABLED: 'true' },

@@ -17,8 +17,11 @@ const FOLDERS = ['kubernetes', 'migrations', 'slow'];
 /** These boot no image or always the same one, so a run on Debian 13 would only repeat them. */
 const WITHOUT_IMAGE = ['test/nodes/{disks,nats,real-nodes,without-systemd}.test.ts'];
 
-/** These take too much of CI's time. They run with the slow suites on Debian 12, and with the others on Debian 13. */
-const COSTLY = ['test/nodes/{backup-zookeeper,kept-zookeeper,swarm-quorum}.test.ts'];
+/** These take too much of CI's time. They run with the slow suites on Debian 12, and again on Debian 13 unless they need no image. */
+const COSTLY = [
+  'test/nodes/{backup,kept}-{mysql,zookeeper}.test.ts',
+  'test/nodes/{nats,swarm-quorum,without-systemd,zookeeper}.test.ts',
+];
 
 const filesOf = (mode: string) => {
   if (FOLDERS.includes(mode))
