@@ -16,7 +16,7 @@ const group = pets('kv', ADDRESSES, {
   plugin: 'etcd',
   run: nodeProfile('kv', 'member'),
   properties: {
-    Repair: { Grace: '30s' },
+    Repair: { Grace: '1m' },
     Updating: { HealthTimeout: '2m' },
     Backup: { Every: '1m', Keep: KEEP, Bucket: BACKUPS },
   },
