@@ -258,13 +258,29 @@ const endIncident = async (it: UnderTest): Promise<void> => {
     throw new Violation('repair', `${set.leader} leads with all data, and is not confirmed`);
   facts.recoveries += 1;
   if (await recover(it)) return;
-  // No survivor has a complete copy. The runbook says to terminate them, and to recover again.
+  // No survivor has a complete copy. The runbook says to bring back a volume that has one, or else to terminate them and recover again.
+  if (await declareSlotsWithData(it)) {
+    await it.within(420, it.isConverged);
+    if ((await hasLeader()) || (await recover(it))) return;
+  }
   for (const { id } of it.members()) {
     facts.terminatedByOthers.add(id);
     world.cloud.ec2.others.terminate(id);
   }
   await it.within(1_200, () => it.record()?.status.quorumCause?.kind === 'all-terminated');
   await recover(it);
+};
+
+/** Declares the removed logical IDs whose volumes hold data again. @returns whether there are any. */
+const declareSlotsWithData = async ({ record, wanted, commit }: UnderTest): Promise<boolean> => {
+  const removed = (record()?.volumes ?? [])
+    .filter(({ current }) => current)
+    .map(({ slot }) => Number(slot.split('.').at(-1)))
+    .filter((place) => !wanted.places.includes(place));
+  if (removed.length === 0) return false;
+  wanted.places = [...wanted.places, ...removed];
+  await commit();
+  return true;
 };
 
 /** Recovers from the survivor with the newest data that is not refused. */
