@@ -1,18 +1,39 @@
 import type { Runtime } from '../../../lib/app/runtime.js';
 import type { Flavor } from '../../../lib/ports/flavor.js';
 
-type Ports = Pick<Runtime, 'flavors' | 'instances'>;
+type Ports = Pick<Runtime, 'flavors' | 'instances' | 'targetGroups'>;
 
-/** What EC2 and the flavors have answered to the health checks of one control plane. */
+/** What EC2, the flavors and the target groups have answered to the health checks of one control plane. */
 export class HealthAnswers {
   /** Instances whose last health check had no answer, or one without a verdict. */
   readonly unknown = new Set<string>();
   /** The reasons that flavors have given for a member list that cannot be read. */
   readonly unreadable = new Set<string>();
+  /** The instances that the last read of each target group showed as healthy or unhealthy. */
+  readonly targetsWithVerdict = new Map<string, readonly string[]>();
 
   /** The same ports, with their answers noted. */
-  watch({ flavors, instances }: Ports): Ports {
+  watch({ flavors, instances, targetGroups }: Ports): Ports {
     return {
+      targetGroups: {
+        ...targetGroups,
+        health: (arn) => {
+          const answer = targetGroups.health(arn);
+          answer.then(
+            (targets) => {
+              const judged = [...targets].filter(
+                ([, { state }]) => state === 'healthy' || state === 'unhealthy',
+              );
+              this.targetsWithVerdict.set(
+                arn,
+                judged.map(([id]) => id),
+              );
+            },
+            () => this.targetsWithVerdict.delete(arn),
+          );
+          return answer;
+        },
+      },
       flavors: {
         ...flavors,
         find: (name) => {

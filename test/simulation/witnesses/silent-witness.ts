@@ -1,6 +1,7 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceSight } from '../../../lib/local/ec2/index.js';
-import type { Allowance } from './budget.js';
+import { type Allowance, propertiesOf } from './budget.js';
+import { PLANNED_MS } from './evacuation-witness.js';
 import type { OrderWitnessParts } from './order-witness.js';
 
 /** The member has served, and EC2 has had no verdict on it for longer than the control plane needs to learn that. */
@@ -33,6 +34,23 @@ export const checkSilentEnd = (
   );
 };
 
-/** The named members without a verdict, whose stand-ins come first. */
-export const namedSilent = ({ health }: OrderWitnessParts, { destroying }: GroupRecord): readonly string[] =>
-  destroying.flatMap(({ instance }) => (health.unknown.has(instance) ? instance : []));
+/** A member is silent after this time without a verdict (docs/internals/protocol.md#silent-members). */
+const SILENT_MS = 600_000;
+
+/** The named members without a verdict of their flavor or of a target group, whose stand-ins come first. */
+export const namedSilent = (
+  { health, table, truth, now }: OrderWitnessParts,
+  group: GroupRecord,
+): readonly string[] => {
+  const lacksTargetVerdict = (id: string): boolean => {
+    const arns: readonly string[] =
+      Object(propertiesOf(table, group)).Instance.Properties.TargetGroupARNs ?? [];
+    return (
+      now() - truth.ranAt(id) >= SILENT_MS - PLANNED_MS &&
+      arns.some((arn) => !health.targetsWithVerdict.get(arn)?.includes(id))
+    );
+  };
+  return group.destroying
+    .map(({ instance }) => instance)
+    .filter((id) => health.unknown.has(id) || lacksTargetVerdict(id));
+};
