@@ -380,3 +380,27 @@ describe('a member that the commit of a rollout has adopted with another config'
     expect(plan([fresh('i-4'), ...others]).rollout?.phase).toBe('rolling');
   });
 });
+
+describe.each([
+  ['outdated', V1, proving('i-c'), fresh('i-c')],
+  ['the canary', V2, old('i-2'), old('i-2')],
+])('a named silent member that is %s, in the canary phase', (_, configHash, other, otherInService) => {
+  const plan = (...members: readonly InstanceRecord[]) =>
+    roll(
+      [old('i-1'), unknown('i-s', HOUR, { configHash }), ...members],
+      { phase: 'canary' },
+      {
+        declared: { updating: { maxSurge: count(1), maxUnavailable: count(0) } },
+        group: { destroying: [{ instance: instanceId('i-s'), reason: 'named by a user' }] },
+      },
+    );
+
+  it('gets a stand-in from the steady revision, which the rollout does not terminate', () => {
+    expect(launches(plan(other))).toEqual([[1, true]]);
+    expect(plan(other, booting('i-n', SECOND, { configHash: V1 })).actions).toEqual([]);
+  });
+
+  it('is terminated once its stand-in is healthy', () => {
+    expect(destroyed(plan(otherInService, old('i-n')))).toEqual(['i-s']);
+  });
+});

@@ -44,8 +44,9 @@ export const rolloutPace = (situation: Situation, open: readonly Classified[], p
   // Every place without an outdated member holds, or will hold, an up-to-date one. Up-to-date members that leave a zone count too, as
   // they do for launches: otherwise a place is freed that only the steady revision may fill, again and again.
   const moving = members.filter((entry) => !entry.outdated && zones.leaving.has(entry.member.id)).length;
-  // The stand-ins for a failing zone are additional places, for the same reason.
-  const places = size + Math.min(situation.failingZone?.uncounted.size ?? 0, Math.max(0, shown - size));
+  // Every other stand-in beyond the ceiling is an additional place, for the same reason. `present` omits the members that leave a zone.
+  const doubled = [...progress.doubled].filter((id) => !zones.leaving.has(id)).length;
+  const places = size + Math.min(doubled, Math.max(0, shown - size));
   const allowed =
     roll.cap - (places - outdatedOf(situation, progress).length - roll.outdatedOnOrder) - moving;
   const idle = open.filter((entry) => rankOf(entry) < SERVING).length;

@@ -38,6 +38,7 @@ export const planRemovals = (
     present: there.filter(({ member }) => !situation.zones.leaving.has(member.id)),
     taken: new Set(),
     begun: new Set(),
+    doubled: new Set(situation.failingZone?.uncounted),
     waiting: new Set(),
     waits: [],
     places: healthyPlaces(situation, there),
@@ -68,6 +69,7 @@ export const planRemovals = (
       if (taken.has(entry)) continue;
       if (blocker !== undefined) {
         const standIn = hasBegun(blocker) ? row.standIn?.(situation, entry, blocker) : undefined;
+        if (standIn === 'beyond') progress.doubled.add(entry.member.id);
         // A second wait of a member says nothing new, unless it brings a stand-in that needs no surge.
         if (!begun.has(entry) || standIn === 'exchange') held.push({ cause, due, blocker, standIn });
         if (begins) begun.add(entry);

@@ -1,4 +1,4 @@
-import type { Instant } from '../../base/ids.js';
+import type { InstanceId, Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
 import type { Action } from '../../plan.js';
 import type { Blocker, Wait } from '../../wait.js';
@@ -42,6 +42,8 @@ export interface Progress {
   readonly taken: Set<Classified>;
   /** Members that wait although their removal has begun. Their stand-ins are no surplus. */
   readonly begun: Set<Classified>;
+  /** Members that get a stand-in beyond the ceiling, for any cause so far. */
+  readonly doubled: Set<InstanceId>;
   /** Members whose replacement the status shows as waiting behind a gate. A scale-in prefers them. */
   readonly waiting: Set<Classified>;
   /** The waits whose members are not chosen yet. */
