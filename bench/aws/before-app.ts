@@ -9,7 +9,7 @@ import { CfnInclude } from 'aws-cdk-lib/cloudformation-include';
 import { releasedStack } from '../../test/moto/support/released-stack.js';
 
 const app = new App();
-const templateFile = await releasedStack('d67696f', String(app.node.getContext('released')));
+const templateFile = await releasedStack('0.1.0', String(app.node.getContext('released')));
 const plane = new Stack(app, 'Plane', { stackName: String(app.node.getContext('stackName')) });
 const template = new CfnInclude(plane, 'Released', { templateFile });
 const { Resources }: { readonly Resources: object } = JSON.parse(readFileSync(templateFile, 'utf8'));

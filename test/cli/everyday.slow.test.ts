@@ -169,7 +169,7 @@ describe.each(RELEASES)('the control plane of release %s', (release) => {
       expect((await cli(world, 'status web')).out).toBe('All is well: 1 group, 1 converged\n');
       const { out, err } = await cli(world, 'group history web --diff 2');
       // The first release returns only the current spec.
-      expect(out + err).toContain(release === 'd67696f' ? 'earlier release' : '"Size": 4');
+      expect(out + err).toContain(release === '0.1.0' ? 'earlier release' : '"Size": 4');
       const edits = (text: string) => text.replace('"Size": 4', '"Size": 3');
       expect((await cli(world, 'group edit web', { types: [], edits })).out).toContain('Committed web');
       await world.settle('web');

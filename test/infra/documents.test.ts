@@ -75,7 +75,7 @@ describe('the documents', () => {
   });
 
   it('are found by name, and the older ones also by the names that the first release reads', () => {
-    const released = releasedTemplate('d67696f');
+    const released = releasedTemplate('0.1.0');
     const older = Object.entries(released.Resources).filter(([, it]) => it.Type === 'AWS::SSM::Document');
     const names = known('reconcile');
     const found = namesOf(all).map((it) => documentName(names, it));

@@ -48,7 +48,7 @@ describeOnMoto('an upgrade from the previous release, and a downgrade', (step, s
   step('the previous release manages a group', async () => {
     account = accountOn(server(), server().checkout('checkout'));
     await account.aws('s3', 'mb', 's3://code-of-ours');
-    before = await releasedStack('d67696f', join(server().folder, 'released'));
+    before = await releasedStack('0.1.0', join(server().folder, 'released'));
     await deploy(before);
     network = await makeNetwork(account);
     expect(await upload('hello')).toContain('committed');

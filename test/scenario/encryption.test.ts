@@ -55,7 +55,7 @@ describe('an encrypted cluster', () => {
   scenario(
     'it is not the default for a cluster from an earlier release: its document still commits, and new members join unencrypted',
     async (world) => {
-      world.plane.deploy(await releasedCode('d67696f'));
+      world.plane.deploy(await releasedCode('0.1.0'));
       await world.commit(etcd());
       await world.settle('kv');
       const before = idsOf(world, 'kv');

@@ -8,7 +8,7 @@ import { releasedCode } from '../support/released.js';
 import { scenario } from '../support/scenario.js';
 import { cattle } from '../support/scenario-specs.js';
 
-const WITHOUT_INSTANCE_PLUGINS = ['d67696f', 'da859fe2'] as const;
+const WITHOUT_INSTANCE_PLUGINS = ['0.1.0', '0.2.0'] as const;
 
 describe.each(WITHOUT_INSTANCE_PLUGINS)('when release %s is deployed again', (release) => {
   scenario(

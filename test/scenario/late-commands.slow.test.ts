@@ -180,7 +180,7 @@ describe('an upgrade', () => {
   scenario(
     'replaces no member, although its boot script has changed',
     async (world) => {
-      world.plane.deploy(await releasedCode('f4b2fa76'));
+      world.plane.deploy(await releasedCode('0.4.0'));
       const before = await founded(world);
       world.plane.deploy();
       await world.advance(600);
@@ -281,7 +281,7 @@ describe('a drain', () => {
   scenario(
     'that the previous release has sent ends after the upgrade',
     async (world) => {
-      world.plane.deploy(await releasedCode('f4b2fa76'));
+      world.plane.deploy(await releasedCode('0.4.0'));
       await founded(world);
       const codes = delay(world, 'Leave', 120);
       await world.commit(store('ami-0def'), { Confirm: true });
@@ -300,7 +300,7 @@ describe('a drain', () => {
     'runs while the documents are those of the previous release, and the reverse',
     async (world) => {
       await founded(world);
-      const previous = await releasedCode('f4b2fa76');
+      const previous = await releasedCode('0.4.0');
       const codes = delay(world, 'Leave', 0);
       for (const document of previous.nodeDocuments)
         world.cloud.ssm.putDocument(world.plane.documentName(document.name), document);

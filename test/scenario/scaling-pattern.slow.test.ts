@@ -96,7 +96,7 @@ describe('a running group whose load has a pattern', () => {
       const reads = watchReads(world);
       await world.commit(web());
       await until(3);
-      world.plane.deploy(await releasedCode('f4b2fa76'));
+      world.plane.deploy(await releasedCode('0.4.0'));
       await until(8);
       const { learned } = (await world.record('web')).status;
       expect(learned?.forecast?.minutes, 'it continues the plain forecaster').toBeGreaterThan(4_320);

@@ -86,7 +86,7 @@ describe('when the first release is deployed again', () => {
       await world.commit(cattle('odd', 2, { run: { KeyName: null } }));
       await world.commit(pets('encrypted', PET_ADDRESSES, { plugin: 'etcd' }));
       for (const id of ['web', 'odd', 'encrypted']) await world.settle(id);
-      world.plane.deploy(await withValidDocuments('d67696f'));
+      world.plane.deploy(await withValidDocuments('0.1.0'));
       await loseOne(world, 'odd');
       await loseOne(world, 'encrypted');
       await loseOne(world, 'web');

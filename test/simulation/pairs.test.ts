@@ -77,7 +77,7 @@ const REASONS: Partial<Record<Feature, RegExp>> = {
   interfaces: /needs LogicalIDs: .* an interface/,
 };
 
-describe.each(['da859fe2', 'today'] as const)('the code of %s', (release) => {
+describe.each(['0.2.0', 'today'] as const)('the code of %s', (release) => {
   scenario(
     'it refuses each pair that no story covers, for cattle and for pets',
     async (world) => {

@@ -19,7 +19,7 @@ import { updatable } from '../../support/stack-update.js';
 import { synthesized } from '../../support/synthesized.js';
 
 const [release] = process.argv.slice(2);
-if (release === undefined) throw new Error('give the name of the release: the short hash of its commit');
+if (release === undefined) throw new Error('give the version of the release, such as 0.5.0');
 
 const write = (path: string, content: string | Uint8Array): void => {
   const file = new URL(path, import.meta.url);

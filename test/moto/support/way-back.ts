@@ -7,7 +7,7 @@ export interface Period {
 }
 
 /**
- * Denied calls, without the one that a deployment of d67696f over a later release can cause. CloudFormation updates a role before its
+ * Denied calls, without the one that a deployment of 0.1.0 over a later release can cause. CloudFormation updates a role before its
  * function, so for a moment the later sweep runs with a role that has no `dynamodb:PutItem`. That write is the sweep's last step.
  */
 export const deniedBesideWayBack = async (
