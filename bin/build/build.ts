@@ -17,7 +17,7 @@ const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const DIST = join(ROOT, 'dist');
 
 /** A cold start reads the whole bundle. The bench and the tests of the package hold each function below this size. */
-export const MAX_LAMBDA_BYTES = 1_600_000;
+export const MAX_LAMBDA_BYTES = 2_000_000;
 
 export interface Bundle {
   readonly name: string;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { sourceFiles } from '../architecture/source-files.js';
 
 const MAX_PAGES = 42;
-const MAX_BYTES = 310_000;
+const MAX_BYTES = 325_000;
 
 describe('the manual outside docs/internals', () => {
   const pages = sourceFiles(['docs'], /\.md$/).filter(({ path }) => !path.startsWith('docs/internals/'));

@@ -109,7 +109,7 @@ describe('the package', () => {
 });
 
 describe('a lambda of the package', () => {
-  it.each([...FUNCTIONS, ...STACK_LAMBDAS])('%s is smaller than 1.6 MB', (name) => {
+  it.each([...FUNCTIONS, ...STACK_LAMBDAS])('%s is smaller than 2 MB', (name) => {
     const bundle = `package/dist/lambdas/${name}/index.mjs`;
     const { length } = execFileSync('tar', ['-xzOf', tarball, bundle], { maxBuffer: 8e6 });
     expect(length).toBeGreaterThan(100_000);
