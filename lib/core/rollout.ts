@@ -125,5 +125,5 @@ export const isPausedForCapacity = (rollout: Rollout | undefined): boolean =>
   rollout.failure === undefined &&
   !rollout.awaitsApproval;
 
-/** An execution counts as dead when its next step is overdue by this long (docs/internals/protocol.md#rollouts). */
+/** An execution counts as dead when its next step is overdue by this long (docs/internals/protocol/rollouts.md#rollouts). */
 export const DEAD_AFTER_MS = 120_000;

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { PROTOCOL } from './protocol-pages.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const PAGE = readFileSync(join(ROOT, 'docs/internals/protocol.md'), 'utf8');
 const TABLE = readFileSync(join(ROOT, 'test/README.md'), 'utf8');
 const HEADING = '## Tests of the protocol';
 
@@ -58,7 +58,7 @@ describe('the protocol, with its table in test/README.md,', () => {
   });
 
   it('mentions only paths that exist', () => {
-    const named = [...PAGE.matchAll(/`((?:lib|test|statemachines|lambdas)\/[\w./-]+)`/g)].map(
+    const named = [...PROTOCOL.matchAll(/`((?:lib|test|statemachines|lambdas)\/[\w./-]+)`/g)].map(
       ([, file = '']) => file,
     );
     expect(named.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { lives, play } from '../core/member/lives.js';
 
-const page = readFileSync(new URL('../../docs/internals/protocol.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/internals/protocol/health.md', import.meta.url), 'utf8');
 const arrows = [...page.matchAll(/^ +(\S+) --> (\w+)/gm)].map(([, from = '', to = '']) => ({ from, to }));
 
 const PLACED = ['booting', 'healthy', 'unhealthy', 'unknown'];
@@ -18,7 +18,7 @@ const movesOf = ({ from, to }: (typeof arrows)[number]): readonly string[] => {
   return sources.flatMap((source) => targets.map((target) => `${source} --> ${target}`));
 };
 
-describe('the state diagram of protocol.md', () => {
+describe('the state diagram of protocol/health.md', () => {
   const seen = new Set<string>();
   for (const life of fc.sample(lives, { seed: 1, numRuns: 2000 })) {
     let before = '[*]';

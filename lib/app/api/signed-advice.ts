@@ -5,7 +5,7 @@ import { isStillSigned } from '../commit/require-signed.js';
 import type { Runtime } from '../runtime.js';
 
 /**
- * Adds to a status that the rollback's target lacks signatures (docs/internals/protocol.md#advice). A pass cannot store that: it does
+ * Adds to a status that the rollback's target lacks signatures (docs/internals/protocol/health.md#advice). A pass cannot store that: it does
  * not know the signers, and a deployment changes them without a wake.
  */
 export const withSignedRollback = (

@@ -55,7 +55,7 @@ const record = (
     },
   });
 
-/** Undoes what the stack's failed update committed, and nothing else (docs/internals/protocol.md#stack-rollbacks). */
+/** Undoes what the stack's failed update committed, and nothing else (docs/internals/protocol/rollouts.md#stack-rollbacks). */
 const rollBackStack = async (
   runtime: Runtime,
   template: SpecDocument,

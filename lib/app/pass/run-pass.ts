@@ -134,7 +134,7 @@ const isOvertaken = async ({ store, clock }: Runtime, { group, happenedAt }: Wak
 const isStillDue = async (runtime: Runtime, id: GroupId, due: number): Promise<boolean> =>
   (await runtime.store.read(id))?.lookAgainAt === due;
 
-/** Steps 2 to 6 of docs/internals/protocol.md#one-pass; the caller has taken the lease. They repeat when the group was woken meanwhile. */
+/** Steps 2 to 6 of docs/internals/protocol/orders.md#one-pass; the caller has taken the lease. They repeat when the group was woken meanwhile. */
 const converge = async (state: PassState, wake: Wake, step?: Step): Promise<Plan | undefined> => {
   for (let look = 1; look <= MAX_OBSERVATIONS; look += 1) {
     const observedAt = state.runtime.clock.now();

@@ -2,7 +2,7 @@ import type { Instant } from './ids.js';
 
 /**
  * The present, as one plan sees it. Every comparison with it sets the plan's timer, so a rule that depends on time cannot lack one.
- * Compare only where the answer matters: each future time costs a pass (docs/internals/protocol.md#waits-and-timers).
+ * Compare only where the answer matters: each future time costs a pass (docs/internals/protocol/replacement.md#waits-and-timers).
  */
 export interface PlanClock {
   /** For timestamps, ages in texts and the length of polls. Never compare it. */

@@ -2,7 +2,7 @@ import type { InstanceId } from '../base/ids.js';
 
 /**
  * The members of a cluster with a leader that were healthy at the last check with a confirmed leader, and so hold its data
- * (docs/internals/protocol.md#clusters-with-a-leader). Only a pass writes this.
+ * (docs/internals/protocol/clusters.md#clusters-with-a-leader). Only a pass writes this.
  */
 export interface CurrentMembers {
   /** Raised by each change. A recovery names the version that it overrules. */

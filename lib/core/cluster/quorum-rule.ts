@@ -4,7 +4,7 @@ export interface QuorumRule {
   readonly majorityOf: number;
   /** The cluster refuses new members while one of its voters is unreachable. */
   readonly joinNeedsAllVoters?: true;
-  /** The cluster needs one leader instead of a majority (docs/internals/protocol.md#clusters-with-a-leader). */
+  /** The cluster needs one leader instead of a majority (docs/internals/protocol/clusters.md#clusters-with-a-leader). */
   readonly leader?: LeaderRule;
 }
 

@@ -109,7 +109,7 @@ export interface StatusReport {
   readonly backupLateAt?: Instant;
 }
 
-/** Whether a rollback can work (docs/internals/protocol.md#advice). */
+/** Whether a rollback can work (docs/internals/protocol/health.md#advice). */
 export interface RollbackCheck {
   /** The revision that a rollback returns to. */
   readonly revision: number;

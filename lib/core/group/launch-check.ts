@@ -13,7 +13,7 @@ export interface LaunchRefusal {
   readonly slot?: LogicalId;
 }
 
-/** The answer to "could this group replace its instances?" (docs/internals/protocol.md#launch-checks). */
+/** The answer to "could this group replace its instances?" (docs/internals/protocol/orders.md#launch-checks). */
 export interface LaunchVerdict {
   /** The `checkedKey` of the revision. */
   readonly key: string;

@@ -4,7 +4,7 @@ import type { Market } from '../spec/group-spec.js';
 import type { Cause } from '../state/cause.js';
 
 /**
- * Evidence against some of a group's launch candidates (docs/internals/protocol.md#failed-launches). Without `quota`, `evacuated` or
+ * Evidence against some of a group's launch candidates (docs/internals/protocol/orders.md#failed-launches). Without `quota`, `evacuated` or
  * `failure`, one pool had insufficient capacity. Earlier releases read each entry as a shortage, and ignore it after `until`.
  */
 export interface LaunchHold {

@@ -9,7 +9,7 @@ interface Retaining {
   readonly aside?: readonly SetAside[] | undefined;
 }
 
-/** The members whose `BeforeEnd` hook failed under `OnFailure: retain` (docs/internals/protocol.md#retained-instances). */
+/** The members whose `BeforeEnd` hook failed under `OnFailure: retain` (docs/internals/protocol/members.md#retained-instances). */
 export const retainedOf = ({ aside = [] }: Retaining): readonly SetAside[] =>
   aside.filter(({ retained }) => retained);
 

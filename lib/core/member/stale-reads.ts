@@ -13,7 +13,7 @@ import { bootingSince, runningSince } from './standing.js';
 /** Clocks differ, and EC2 reports whole seconds. */
 const SKEW_MS = 10_000;
 
-/** A member is gone when two reads this far apart do not show it (docs/internals/protocol.md#why-gone-is-proved). */
+/** A member is gone when two reads this far apart do not show it (docs/internals/protocol/health.md#why-gone-is-proved). */
 export const ABSENT_TO_GONE_MS = 60_000;
 
 /** From this time on, a read that does not show the member proves that it is gone. */
@@ -37,7 +37,7 @@ export const isBeforeStart = (
   return isLive(state) && launchedAt < lastStart - SKEW_MS;
 };
 
-/** Whether a read shows an earlier state than the record has (docs/internals/protocol.md#observation). */
+/** Whether a read shows an earlier state than the record has (docs/internals/protocol/health.md#observation). */
 export const isStale = (
   record: InstanceRecord,
   { state, launchedAt }: InstanceDescription,

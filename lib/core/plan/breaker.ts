@@ -21,7 +21,7 @@ export interface BreakerState {
 
 /**
  * The breaker trips when more than max(1, `MaxUnhealthy` rounded up) members of any revision that were once healthy are unhealthy now, or
- * failed or ended unexpectedly within ten minutes (docs/internals/protocol.md#breaker-back-off-freeze). Unknown and booting members, reclaimed
+ * failed or ended unexpectedly within ten minutes (docs/internals/protocol/replacement.md#breaker-back-off-freeze). Unknown and booting members, reclaimed
  * Spot instances and finished ephemeral members never count. A pet's place counts once.
  */
 export const breakerState = (

@@ -10,7 +10,7 @@ import { hasDeclaredPlace, launchOrders, type Situation } from './situation.js';
 const deferral = (why: string): Blocker => deferred('quorum', why);
 
 /**
- * Why a member of a cluster with a confirmed leader may not be terminated now (docs/internals/protocol.md#clusters-with-a-leader).
+ * Why a member of a cluster with a confirmed leader may not be terminated now (docs/internals/protocol/clusters.md#clusters-with-a-leader).
  * `going`: a member that is being terminated already.
  */
 export const leaderRefusal = (

@@ -1,4 +1,4 @@
-/** The limits of patience that no single member's grace covers (docs/internals/protocol.md#the-groups-clock). */
+/** The limits of patience that no single member's grace covers (docs/internals/protocol/replacement.md#the-groups-clock). */
 
 import type { Outage } from '../group/group-status.js';
 import { hasDoneJob } from '../member/standing.js';

@@ -22,7 +22,7 @@ export interface QuorumKeeper {
  * The cluster's own member list is authoritative. No member is removed while the list is unreadable or the quorum is lost. Members are
  * removed one at a time, and only if a majority of the list stays reachable; new members count as unreachable until they are proved.
  * Without a list, the declared size is used. A quorum of one or two loses a member only if an operator allows it
- * (docs/internals/protocol.md#clusters-and-quorums).
+ * (docs/internals/protocol/clusters.md#clusters-and-quorums).
  */
 export const quorumKeeper = (situation: Situation): QuorumKeeper => {
   const { revision, group, observed } = situation;

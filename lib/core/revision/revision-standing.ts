@@ -13,7 +13,7 @@ export interface RevisionStanding {
   readonly rolledBackFrom: boolean;
 }
 
-/** Answers whether a revision is good (docs/internals/protocol.md#good-revisions). Failures are found only in the given `rollouts`, newest first. */
+/** Answers whether a revision is good (docs/internals/protocol/rollouts.md#good-revisions). Failures are found only in the given `rollouts`, newest first. */
 export const revisionStanding = (
   { history, steady, finished = [], untried = [] }: RevisionFacts,
   number: number,

@@ -2,7 +2,7 @@ import { contentHash } from '../base/content-hash.js';
 import type { SpecHash } from '../base/ids.js';
 import { isJsonObject, type Json } from '../base/json.js';
 
-/** A request of CloudFormation that a group has accepted (docs/internals/protocol.md#stack-rollbacks). */
+/** A request of CloudFormation that a group has accepted (docs/internals/protocol/rollouts.md#stack-rollbacks). */
 export interface StackUpdate {
   /** Identifies the resource's properties in the request. */
   readonly version: string;

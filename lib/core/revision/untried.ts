@@ -31,7 +31,7 @@ export const launchesLikeSteady = (
   fallback: Revision | undefined,
 ): boolean => steady?.configHash === configHash && fallback === undefined;
 
-/** Whether no instance of the declared revision has been healthy yet (docs/internals/protocol.md#untried-revisions). */
+/** Whether no instance of the declared revision has been healthy yet (docs/internals/protocol/rollouts.md#untried-revisions). */
 export const isUntried = (
   group: GroupRecord,
   declared: Revision,

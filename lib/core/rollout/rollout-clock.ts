@@ -7,7 +7,7 @@ const OUTAGE_MS = 300_000;
 
 /**
  * Stops a rollout's clock while a freeze or a closed window holds it, and afterwards moves its deadline by that time. An outage of
- * the control plane moves it too (docs/internals/protocol.md#deadlines).
+ * the control plane moves it too (docs/internals/protocol/rollouts.md#deadlines).
  */
 export const withoutImposedWaits = (rollout: Rollout, isHeldNow: boolean, now: Instant): Rollout => {
   const { heldSince, ...rest } = rollout;

@@ -18,7 +18,7 @@ export interface Budget {
   readonly maxUnavailable: number;
 }
 
-/** `MaxUnavailable` rounds down, to at least 1 without surge; `MaxSurge` rounds up (docs/internals/protocol.md#why-there-is-one-budget). */
+/** `MaxUnavailable` rounds down, to at least 1 without surge; `MaxSurge` rounds up (docs/internals/protocol/replacement.md#why-there-is-one-budget). */
 export const budgetOf = (
   spec: Pick<GroupSpec, 'allocation' | 'updating' | 'repair'>,
   size: number = declaredSize(spec.allocation),

@@ -15,7 +15,7 @@ export interface TagSet {
   readonly removed?: true;
 }
 
-/** The state of a group's `Tags` (docs/internals/protocol.md#tags). */
+/** The state of a group's `Tags` (docs/internals/protocol/members.md#tags). */
 export interface Tagging {
   /** The declared set, then earlier ones that resources may still have or launches may need, newest first. */
   readonly sets: readonly TagSet[];

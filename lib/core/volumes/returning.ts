@@ -26,7 +26,7 @@ const placesWhere = (
 
 /**
  * Logical IDs whose next instance resumes as the same cluster member: their volumes have its data, and EC2 shows them. They stay
- * in the member list while they have no instance (docs/internals/protocol.md#clusters-and-quorums).
+ * in the member list while they have no instance (docs/internals/protocol/clusters.md#clusters-and-quorums).
  */
 export const returningPlaces = (
   group: Owner,

@@ -12,7 +12,7 @@ import type { ZoneFailure } from './zone-failure.js';
 /** Launches avoid a zone for this long after its last failed member was removed, as they avoid any candidate that has failed. */
 export const AVOIDED_MS = 3_600_000;
 
-/** The effect of a failing zone on one plan (docs/internals/protocol.md#failing-zones). */
+/** The effect of a failing zone on one plan (docs/internals/protocol/replacement.md#failing-zones). */
 export interface FailingZone {
   readonly stored: ZoneFailure;
   /** The members that show that only this zone fails; empty when they no longer do. */

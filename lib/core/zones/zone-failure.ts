@@ -1,6 +1,6 @@
 import type { Instant } from '../base/ids.js';
 
-/** A group's record of a zone in which its members failed together (docs/internals/protocol.md#failing-zones). */
+/** A group's record of a zone in which its members failed together (docs/internals/protocol/replacement.md#failing-zones). */
 export interface ZoneFailure {
   readonly zone: string;
   /** The most members that were failing there at once, and the group's size then. */

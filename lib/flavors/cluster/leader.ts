@@ -3,7 +3,7 @@ import type { ClusterMember } from '../../core/cluster/cluster.js';
 import type { CurrentMembers } from '../../core/cluster/current-members.js';
 import { type Answer, stateOf } from './answers.js';
 
-/** The cluster's leadership, as derived from the members' answers (docs/internals/protocol.md#clusters-with-a-leader). */
+/** The cluster's leadership, as derived from the members' answers (docs/internals/protocol/clusters.md#clusters-with-a-leader). */
 export type Leadership =
   | { readonly kind: 'confirmed'; readonly leader: Answer }
   /** No member prints a usable list. */

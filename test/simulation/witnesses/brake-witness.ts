@@ -8,7 +8,7 @@ import type { OrderWitnessParts } from './order-witness.js';
 
 const MINUTE_MS = 60_000;
 
-/** Orders that feed a loop are not written (docs/internals/protocol.md#observation, docs/internals/protocol.md#spot-interruptions). */
+/** Orders that feed a loop are not written (docs/internals/protocol/health.md#observation, docs/internals/protocol/replacement.md#spot-interruptions). */
 export const checkBrakes = (parts: OrderWitnessParts, group: GroupRecord, added: readonly Order[]): void => {
   const { stack, check } = parts;
   const what = () => `${stack} "${group.id}": ${added.map(({ reason }) => reason).join('; ')}`;

@@ -1,6 +1,6 @@
 /**
  * Everything that the witnesses take from the control plane's own writes, and not from the cloud. A wrong write could hide behind
- * each of these, so each is limited to what a sentence of docs/internals/protocol.md allows.
+ * each of these, so each is limited to what a sentence of docs/internals/protocol allows.
  */
 export class Exceptions {
   /** Instances that a commit or watch has chosen, with the config hash of that commit. They are members, and not outdated by it. */
@@ -36,7 +36,7 @@ export class Exceptions {
   }
 }
 
-/** The words of docs/internals/protocol.md that allow each exception. A test checks that they are there. */
+/** The words of docs/internals/protocol that allow each exception. A test checks that they are there. */
 export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> = {
   adopted: ['the instances that the last commit or watch chose'],
   unprepared: ['is not in service until the answer `done` is on record'],

@@ -69,7 +69,7 @@ const candidatesOf = (
   );
 };
 
-/** A group that a permitted candidate could fill does not stay below its size (docs/internals/protocol.md#failed-launches). */
+/** A group that a permitted candidate could fill does not stay below its size (docs/internals/protocol/orders.md#failed-launches). */
 export const checkHealing = (described: Described, story: Story, rules: readonly FaultRule[]): void => {
   const { name, plane, group, properties, view, members, truth, isCalm, lasted, check } = described;
   const { HealthTimeout, OnFailure, MaintenanceWindows } = Object(properties).Updating;

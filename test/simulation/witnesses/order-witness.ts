@@ -384,7 +384,7 @@ const checkEnds = (
     const isWanted = !outdated && !isNamed && !truth.leaving.has(instance) && !leavesFirst;
     if (isUnknown) check('unknown', !isWanted || surplus, () => what);
     check('cause', !isWanted || surplus, () => what);
-    // An evacuation is not a scale-in: it uses no budget (docs/internals/protocol.md#evacuated-zones).
+    // An evacuation is not a scale-in: it uses no budget (docs/internals/protocol/replacement.md#evacuated-zones).
     if (isWanted && !isMoved) tooMany.push(instance);
     // EC2 reclaims the instance anyway.
     if (truth.taken.has(instance)) continue;

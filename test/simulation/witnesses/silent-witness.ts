@@ -34,7 +34,7 @@ export const checkSilentEnd = (
   );
 };
 
-/** A member is silent after this time without a verdict (docs/internals/protocol.md#silent-members). */
+/** A member is silent after this time without a verdict (docs/internals/protocol/replacement.md#silent-members). */
 const SILENT_MS = 600_000;
 
 /** The named members without a verdict of their flavor or of a target group, whose stand-ins come first. */

@@ -8,7 +8,7 @@ const REPAIRED_MS = 11 * 60_000 + 5_000;
 
 /**
  * The cattle that may have a stand-in beyond the maximum size: at least two members have failed or are silent, all in their zone, and a
- * member elsewhere is healthy (docs/internals/protocol.md#failing-zones).
+ * member elsewhere is healthy (docs/internals/protocol/replacement.md#failing-zones).
  */
 export const inFailingZone = ({ table, now }: OrderWitnessParts, group: GroupRecord): ReadonlySet<string> => {
   const properties = propertiesOf(table, group);

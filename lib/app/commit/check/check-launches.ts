@@ -19,7 +19,7 @@ export interface DryRunQuestion {
   readonly pools: readonly Pool[];
 }
 
-/** A successful dry run is cached for ten minutes. Dry runs precede every write (docs/internals/protocol.md#a-command-a-commit-an-upload). */
+/** A successful dry run is cached for ten minutes. Dry runs precede every write (docs/internals/protocol/crashes.md#a-command-a-commit-an-upload). */
 const CACHE_MS = 600_000;
 const caches = new WeakMap<object, Map<string, { readonly at: number }>>();
 

@@ -6,7 +6,7 @@ import type { PassState } from '../pass-state.js';
 /** A pass needs up to this long from one part of a drain to the next. A longer gap was a freeze or an outage. */
 const PROMPT_MS = 10_000;
 
-/** Moves the deadline of a drain that begins late, so that it still has all its time (docs/internals/protocol.md#deadlines). */
+/** Moves the deadline of a drain that begins late, so that it still has all its time (docs/internals/protocol/rollouts.md#deadlines). */
 export const withLateStart = (state: PassState, order: DrainOrder): DrainOrder => {
   const now = state.runtime.clock.now();
   const { begunAt, deregisteredAt, refusal, hook, commandId, step, attempted } = order;

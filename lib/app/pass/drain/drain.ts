@@ -23,7 +23,7 @@ import { isRetained, retainedEvent, retention } from './retain.js';
 import { lostNodes, nodeFor } from './run-task.js';
 import { retryEvents, staysUndrained, withUnstarted } from './unstarted-drain.js';
 
-/** A pass waits this long for running drains, so a short one needs no second EC2 read (docs/internals/protocol.md#destroys-and-drains). */
+/** A pass waits this long for running drains, so a short one needs no second EC2 read (docs/internals/protocol/members.md#destroys-and-drains). */
 const MOST_WAIT_MS = 10_000;
 const POLL_MS = 1_000;
 

@@ -14,7 +14,7 @@ export interface Stay {
   readonly mayPass?: true;
 }
 
-/** The drained member, unless its termination needs no leader (docs/internals/protocol.md#clusters-with-a-leader). */
+/** The drained member, unless its termination needs no leader (docs/internals/protocol/clusters.md#clusters-with-a-leader). */
 const guardedMember = (state: PassState, order: DrainOrder): InstanceRecord | undefined => {
   const { group, revision, records } = state;
   const member = records.find(({ id }) => id === order.instance);

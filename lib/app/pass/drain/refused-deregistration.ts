@@ -1,4 +1,4 @@
-/** Handles a deregistration that a target group refuses (docs/internals/protocol.md#refused-deregistrations). */
+/** Handles a deregistration that a target group refuses (docs/internals/protocol/members.md#refused-deregistrations). */
 
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
 import { groupEvent } from '../../../core/group/group-event.js';

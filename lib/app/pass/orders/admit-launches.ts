@@ -21,7 +21,7 @@ export interface Admitted {
 
 /**
  * Takes a turn for each launch of a plan, before its order is written. An order is sent as it is stored, so one that waited in the
- * ledger would miss what becomes known meanwhile, such as a zone without capacity (docs/internals/protocol.md#launches).
+ * ledger would miss what becomes known meanwhile, such as a zone without capacity (docs/internals/protocol/orders.md#launches).
  */
 export const admitLaunches = async (state: PassState, plan: Plan): Promise<Admitted> => {
   const { pacer } = state.runtime.instances;

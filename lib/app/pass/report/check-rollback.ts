@@ -1,4 +1,4 @@
-/** Whether the target of a rollback is known to fail (docs/internals/protocol.md#advice). */
+/** Whether the target of a rollback is known to fail (docs/internals/protocol/health.md#advice). */
 
 import type { Instant } from '../../../core/base/ids.js';
 import { FAR_AWAY } from '../../../core/group/group-record.js';

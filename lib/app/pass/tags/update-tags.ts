@@ -27,7 +27,7 @@ import { taggedResources } from './tagged-resources.js';
 const AGAIN_MS = 30_000;
 
 /**
- * Gives the members and their volumes the declared `Tags` (docs/internals/protocol.md#tags).
+ * Gives the members and their volumes the declared `Tags` (docs/internals/protocol/members.md#tags).
  * @throws {ConflictError} when a user's command came in between.
  */
 export const updateTags = async (state: PassState): Promise<void> => {

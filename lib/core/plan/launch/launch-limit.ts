@@ -54,7 +54,7 @@ export const limitOf = (situation: Situation, revision: Revision, planned: numbe
       ),
     };
   const booting = inBucket(situation, 'booting');
-  // The breaker only limits repair: a rollout replaces what it has terminated (docs/internals/protocol.md#breaker-back-off-freeze).
+  // The breaker only limits repair: a rollout replaces what it has terminated (docs/internals/protocol/replacement.md#breaker-back-off-freeze).
   if (holding && !replacesPastBreaker(situation))
     return {
       most: Math.max(

@@ -8,7 +8,7 @@ import { firstOf } from '../zones-left.js';
 
 /**
  * Why the group may launch nothing: EC2 has never listed an instance that is older than any read, so further ones would probably run
- * unseen too (docs/internals/protocol.md#observation). An instance that a user has named to be destroyed no longer counts.
+ * unseen too (docs/internals/protocol/health.md#observation). An instance that a user has named to be destroyed no longer counts.
  */
 export const whyLaunchesAreBlocked = (
   { id, destroying }: Pick<GroupRecord, 'id' | 'destroying'>,

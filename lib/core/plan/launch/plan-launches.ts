@@ -28,7 +28,7 @@ import { whyNotPlaced } from './launch-problems.js';
 import { type LaunchSource, lastRunSource, launchSources } from './launch-revision.js';
 import { launchesBlocker } from './never-listed.js';
 
-/** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol.md#launches). */
+/** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
 const MAX_PER_ORDER = 100;
 const MAX_OPEN_ORDERS = 10;
 

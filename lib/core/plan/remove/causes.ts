@@ -1,4 +1,4 @@
-/** Every reason to remove a member, in the order in which a plan serves them. docs/internals/protocol.md has the same table. */
+/** Every reason to remove a member, in the order in which a plan serves them. docs/internals/protocol/replacement.md has the same table. */
 
 import type { Classified } from '../../member/classify.js';
 import { isAside, isNeverListed } from '../../member/standing.js';
@@ -16,7 +16,7 @@ import type { Due, Floor, Pace, Progress } from './removal.js';
 import { canStandIn, floorOfSilent, isSilent } from './silent-members.js';
 import { dueAsSurplus } from './surplus.js';
 
-/** One reason to remove members (docs/internals/protocol.md#why-a-member-is-replaced). */
+/** One reason to remove members (docs/internals/protocol/replacement.md#why-a-member-is-replaced). */
 interface CauseRow {
   readonly work: Extract<Work['kind'], 'replace' | 'terminate' | 'stand-by'>;
   /** The members that are due, in the order of their removal. */

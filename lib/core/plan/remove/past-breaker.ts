@@ -1,4 +1,4 @@
-/** The replacements that go on while the breaker is open (docs/internals/protocol.md#breaker-back-off-freeze). */
+/** The replacements that go on while the breaker is open (docs/internals/protocol/replacement.md#breaker-back-off-freeze). */
 
 import type { Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';

@@ -9,7 +9,7 @@ const getsHook = ({ member, standby }: Classified): boolean =>
 
 /**
  * Keeps a member for which no place is left among the retained instances, should its hook fail
- * (docs/internals/protocol.md#retained-instances). `taken`: the members that this plan removes already.
+ * (docs/internals/protocol/members.md#retained-instances). `taken`: the members that this plan removes already.
  */
 export const keptForRetention = (
   { group, spec }: Situation,

@@ -7,8 +7,8 @@ import { WAIT_REASONS } from '../../../../lib/core/wait.js';
 const page = (path: string) => readFileSync(new URL(`../../../../docs/${path}`, import.meta.url), 'utf8');
 
 describe('the table of causes', () => {
-  it('is the one in protocol.md', () => {
-    const protocol = page('internals/protocol.md');
+  it('is the one in protocol/replacement.md', () => {
+    const protocol = page('internals/protocol/replacement.md');
     const table = protocol.slice(protocol.indexOf('| Cause | When |')).split('\n\n')[0] ?? '';
     const [head = [], , ...rows] = table
       .split('\n')
