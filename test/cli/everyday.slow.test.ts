@@ -144,7 +144,10 @@ describe('group history', () => {
   );
 });
 
-describe.each(RELEASES)('the control plane of release %s', (release) => {
+/** The parameters of these commands were added in 0.5.0. */
+const WITHOUT_THE_PARAMETERS = RELEASES.slice(0, RELEASES.indexOf('0.5.0'));
+
+describe.each(WITHOUT_THE_PARAMETERS)('the control plane of release %s', (release) => {
   scenario(
     'refuses every new parameter, and serves the commands that need none',
     async (world) => {
