@@ -2,7 +2,7 @@ import type { FunctionName } from '../../lib/core/deployment.js';
 
 /**
  * The SDK clients that a function's runtime creates and the function never calls, since its role allows nothing of their service.
- * `test/package/bundle-lambdas.test.ts` checks the table against the roles.
+ * `test/package/bundle-lambdas.slow.test.ts` checks the table against the roles.
  */
 export const UNUSED_CLIENTS: Readonly<Record<FunctionName, readonly string[]>> = {
   reconcile: ['sfn'],

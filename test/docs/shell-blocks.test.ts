@@ -10,9 +10,9 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 const SCRIPTS: Readonly<Record<string, unknown>> = JSON.parse(read('package.json')).scripts;
 
-/** `tour.md` is run by `readme-tour.test.ts`; the other two have tests of their own. */
+/** `tour.md` is run by `readme-tour.slow.test.ts`; the other two have tests of their own. */
 const ELSEWHERE = ['tour.md', 'api.md', 'cli.md'];
-/** Run word for word by `readme-tour.test.ts`. */
+/** Run word for word by `readme-tour.slow.test.ts`. */
 const RUN = new Set(['README.md: Try it']);
 const PAGES = [
   'README.md',
@@ -61,7 +61,7 @@ const wrongWith = (line: string): string | undefined => {
   if (program === 'docker' && ['pull', 'exec', 'kill'].includes(first)) return undefined;
   // Played with these very options by the tests of signatures.
   if (program === 'ssh-keygen') return undefined;
-  // Run by `write-an-instance-plugin.test.ts`.
+  // Run by `write-an-instance-plugin.slow.test.ts`.
   if (line === 'cp node_modules/holdfast/examples/process-plugin/* .') return undefined;
   // Run word for word by `npm run test:terraform`.
   if (

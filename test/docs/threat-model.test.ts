@@ -8,7 +8,7 @@ const IAM = 'test/infra/iam/threat-model.test.ts';
 const PERMISSIONS = 'test/infra/iam/permissions.test.ts';
 const COMMANDING = 'test/infra/commanding.test.ts';
 const NODE_ROLE = 'test/infra/node-role.test.ts';
-const SECRETS_KEY = 'test/infra/secrets-key.test.ts';
+const SECRETS_KEY = 'test/infra/secrets-key.slow.test.ts';
 const GROUPS = 'test/scenario/stories/adoption.ts';
 const HOOKS = 'test/scenario/stories/hooks.ts';
 
@@ -41,7 +41,7 @@ const TESTS: Readonly<Record<string, readonly (readonly [file: string, title: st
       'test/app/signers.test.ts',
       'can be rolled back to while it has enough valid signers, and keeps their signatures',
     ],
-    ['test/app/api/races.test.ts', 'resizes the document that was committed while it ran'],
+    ['test/app/api/races.slow.test.ts', 'resizes the document that was committed while it ran'],
   ],
   'a destroyer': [
     [API, 'is refused exactly the methods that destroy'],
@@ -69,7 +69,7 @@ const TESTS: Readonly<Record<string, readonly (readonly [file: string, title: st
     [IAM, 'gives a node no permission in Lambda, DynamoDB, SQS or EC2'],
   ],
   'a container on a node': [
-    ['test/infra/cluster/swarm-cluster.test.ts', 'sets the hop limit for all groups that name none'],
+    ['test/infra/cluster/swarm-cluster.slow.test.ts', 'sets the hop limit for all groups that name none'],
   ],
   'a client of an encrypted cluster': [
     [IAM, "gives a client of a cluster its certificate, and neither the CA's key nor a token"],

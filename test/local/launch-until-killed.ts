@@ -5,7 +5,7 @@ import { PutCommand } from '@aws-sdk/lib-dynamodb';
 import { startLocalCloud } from '../../lib/local/local-cloud.js';
 import { realClock } from '../../lib/local/time/paced-clock.js';
 
-/** Run by persist.test.ts: changes a local cloud kept in a folder and prints each thing once its answer is there. */
+/** Run by persist.slow.test.ts: changes a local cloud kept in a folder and prints each thing once its answer is there. */
 const [directory = ''] = process.argv.slice(2);
 const clock = realClock((error) => {
   throw error;

@@ -1,4 +1,4 @@
-/** Stands in for a function: `bundle-lambdas.test.ts` bundles it as one, and compares its answers with those of the sources. */
+/** Stands in for a function: `bundle-lambdas.slow.test.ts` bundles it as one, and compares its answers with those of the sources. */
 import { GetObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { parseDocument } from '../../lib/config/parse-document.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';

@@ -56,7 +56,7 @@ describe('the chat topic', () => {
     );
   });
 
-  /** `signers.test.ts` has the other, which only a role for emergencies brings. */
+  /** `signers.slow.test.ts` has the other, which only a role for emergencies brings. */
   const always = CHAT_EVENTS.filter((name) => name !== 'emergency.declared');
 
   it.each(always)('describes %s with its cause and a command that helps', (name) => {

@@ -45,7 +45,7 @@ export const resting = () =>
     scenario(
       'it reads one page of instances and two of impaired ones a minute, writes one item and logs nothing, for one group or many',
       async (world) => {
-        // launch-checks.test.ts counts the calls of the hourly checks.
+        // launch-checks.slow.test.ts counts the calls of the hourly checks.
         world.plane.redeploy({ [ENVIRONMENT.launchChecks]: '' });
         await world.commit(cattle('web', 3));
         await world.settle('web');

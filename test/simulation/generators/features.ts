@@ -43,7 +43,7 @@ export const PAIRS = pairsOf(new Set(FEATURES));
 const OF_PETS = ['volumes', 'interfaces'] as const;
 const OF_CATTLE = ['schedule', 'load', 'size 0', 'Warm', 'Ephemeral'] as const;
 
-/** No document can have both. pairs.test.ts shows the refusal of each, by the last release and by today's code. */
+/** No document can have both. pairs.slow.test.ts shows the refusal of each, by the last release and by today's code. */
 export const REFUSED: readonly Pair[] = [
   ['Spot', 'Warm'],
   ['Warm', 'Ephemeral'],
