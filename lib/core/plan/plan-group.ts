@@ -30,7 +30,7 @@ import { heldWaits, withinLedger } from './postpone.js';
 import { refreshesNow } from './refresh.js';
 import { planRemovals, type Removals, WATCHED } from './remove/plan-removals.js';
 import { shrinkingNow, waitsForRunners } from './remove/shrinking.js';
-import { onlyWaits, type Waiting, waitingOf } from './rollout-pace.js';
+import { onlyWaits, type Waiting, waitingOf } from './rollout-waiting.js';
 import { afterRemovals, type PartialPlan, type Situation, sizeOf } from './situation.js';
 import { situationOf } from './situation-of.js';
 import { spotStatus } from './spot/spot-markets.js';

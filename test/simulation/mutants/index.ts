@@ -385,7 +385,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'replace a pet that has its network interface',
-    file: 'lib/core/plan/remove/outdated-to-replace.ts',
+    file: 'lib/core/plan/remove/rollout-removals.ts',
     find: 'networkInterface === undefined || networkInterface === declared',
     replace: 'networkInterface === undefined',
     rule: 'churn',

@@ -130,7 +130,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'roll back all failed members at once',
-    file: 'lib/core/plan/remove/outdated-to-replace.ts',
+    file: 'lib/core/plan/remove/rollout-removals.ts',
     find: 'cautious.most < most',
     replace: 'false',
     rule: 'brake',
@@ -176,7 +176,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'let a rollout rely on an old dry run',
-    file: 'lib/core/plan/remove/outdated-to-replace.ts',
+    file: 'lib/core/plan/remove/rollout-removals.ts',
     find: 'launchProvedUntil(situation, rollout);',
     replace: 'Number.POSITIVE_INFINITY;',
     rule: 'heal',

@@ -9,10 +9,10 @@ import { dueForExchange, dueForInterruption, exchangePace } from '../spot/spot-s
 import { dueForEvacuation, movingText, relocationPace } from './evacuate-zones.js';
 import { GUARDS, type Guard } from './guards.js';
 import { dueForLifetime, lifetimePace } from './lifetime.js';
-import { dueForInterface, dueForRollout, rolloutPace } from './outdated-to-replace.js';
 import { fixPace } from './past-breaker.js';
 import { dueForFix, dueForRepair, repairPace } from './plan-repairs.js';
 import type { Due, Floor, Pace, Progress } from './removal.js';
+import { dueForInterface, dueForRollout, rolloutPace } from './rollout-removals.js';
 import { canStandIn, floorOfSilent, isSilent } from './silent-members.js';
 import { dueAsSurplus } from './surplus.js';
 

@@ -31,7 +31,7 @@ export const isFailedCanary = ({ member, proving }: Classified): boolean =>
   proving || (member.proving !== undefined && !member.everHealthy);
 
 /** The places that are empty after this plan's removals so far. A pet that is set aside keeps its place. */
-const emptyPlaces = (situation: Situation, { present, taken }: Progress): number =>
+const vacatedPlaces = (situation: Situation, { present, taken }: Progress): number =>
   sizeOf(situation) -
   present.filter((entry) => !taken.has(entry)).length -
   situation.zones.leaving.size -
@@ -55,7 +55,7 @@ export const paceUnderBreaker = (situation: Situation, progress: Progress): Pace
   const atOnce = isProved ? Math.max(2 * working.length, pace) : 1;
   const isFailing = others.some(({ bucket }) => bucket === 'unhealthy' || bucket === 'unknown');
   return {
-    most: isFailing ? 0 : atOnce - others.length - emptyPlaces(situation, progress),
+    most: isFailing ? 0 : atOnce - others.length - vacatedPlaces(situation, progress),
     blocker: deferred('breaker', 'the breaker is open, so new members have to be healthy first', {
       until: closesAt,
     }),
@@ -65,7 +65,7 @@ export const paceUnderBreaker = (situation: Situation, progress: Progress): Pace
 /** A fix frees only as many places as the rollout's phase lets the declared revision fill: the steady one may be what failed. */
 export const fixPace = (situation: Situation, _: unknown, progress: Progress): Pace | undefined => {
   const pace = paceUnderBreaker(situation, progress);
-  const unfilled = emptyPlaces(situation, progress) - onOrder(situation);
+  const unfilled = vacatedPlaces(situation, progress) - onOrder(situation);
   const room = (situation.roll?.room ?? Number.POSITIVE_INFINITY) - unfilled;
   return pace && { ...pace, most: Math.min(pace.most, room) };
 };

@@ -46,12 +46,12 @@ const rankOf = (entry: Classified): (typeof RANKS)[number] => {
   if (entry.reportedEnding) return 'ending';
   if (bucket === 'unhealthy') return isOther ? 'other unhealthy' : 'unhealthy';
   if (isOther) return bucket === 'unknown' || bucket === 'booting' ? 'other idle' : 'other';
-  if (bucket === 'booting' && !isStandIn(entry)) return 'booting';
+  if (bucket === 'booting' && !isBootingForRollout(entry)) return 'booting';
   return bucket === 'unknown' ? 'unknown' : 'current';
 };
 
 /** A rollout's booting member. It does not count as surplus, so its removal would save no healthy member. */
-export const isStandIn = ({ member, bucket, outdated }: Classified): boolean =>
+export const isBootingForRollout = ({ member, bucket, outdated }: Classified): boolean =>
   member.proving !== undefined && bucket === 'booting' && !outdated;
 
 /** Repeatedly takes the newest member of the fullest zone. `perZone` counts the members left in each zone. */

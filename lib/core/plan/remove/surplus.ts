@@ -11,7 +11,7 @@ import { hasDeclaredPlace, inBucket, sizeOf } from '../situation.js';
 import { marketOf } from '../spot/spot-markets.js';
 import { isExchanging, preferredForScaleIn } from '../spot/spot-stand-ins.js';
 import type { Due, Progress } from './removal.js';
-import { isStandIn, removalOrder } from './removal-order.js';
+import { isBootingForRollout, removalOrder } from './removal-order.js';
 import { waitsForRunners } from './shrinking.js';
 
 /** The members that no earlier cause removes. A member whose removal has begun is left out, or its stand-in would be surplus. */
@@ -47,7 +47,7 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
   // A stand-in is not surplus until it is healthy, even while its rollout is held.
   const standIns = isExchanging(situation, shown)
     ? 1
-    : shown.filter((entry) => isStandIn(entry) || isReturning(entry)).length;
+    : shown.filter((entry) => isBootingForRollout(entry) || isReturning(entry)).length;
   const excess = Math.max(0, shown.length - standIns - size);
   // Unhealthy members are removed first, so some can be waiting for stand-ins only if they make up the whole excess.
   const mayStandIn = repair.launchFirst && repair.enabled && excess <= unwell;

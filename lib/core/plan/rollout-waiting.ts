@@ -6,7 +6,7 @@ import { expectedBoot, secondsToCheck } from '../rollout/check-pace.js';
 import { isRolling, type Pace } from '../rollout.js';
 import { providerName } from '../spec/instance-plugin.js';
 import { hasBegun, type Wait, type WaitReason } from '../wait.js';
-import { isReplacing } from './remove/outdated-to-replace.js';
+import { isReplacing } from './remove/rollout-removals.js';
 import { inBucket, onOrder, type Situation, staying } from './situation.js';
 
 /** The reason that a rollout waits, and its state machine's next step. */
