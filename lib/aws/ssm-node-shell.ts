@@ -9,7 +9,7 @@ import {
 } from '@aws-sdk/client-ssm';
 import { NodesRefusedError, RefusedError, ThrottledError, UnansweredError } from '../core/base/errors.js';
 import { type InstanceId, type Instant, instanceId } from '../core/base/ids.js';
-import { chunks } from '../core/base/in-flight.js';
+import { chunks, inFlight } from '../core/base/in-flight.js';
 import { expiryOf, startDeadline } from '../core/command-deadline.js';
 import { DOCUMENT_PREFIX } from '../core/deployment.js';
 import { lastLine } from '../core/text/last-line.js';
@@ -22,6 +22,7 @@ import { isUnanswered } from './lost-answer.js';
 const TARGETS = 50;
 const FILTER_VALUES = 50;
 const PAGE = 50;
+const READS_AT_ONCE = 5;
 /** The minimum delivery timeout of SendCommand. */
 const SHORTEST_TIMEOUT_SECONDS = 30;
 
@@ -139,7 +140,7 @@ export function ssmNodeShell(
       throw new UnansweredError('SSM took the command and named no id');
     },
     read,
-    readAll: async (commandId) => {
+    readAll: async (commandId, nodes, readWhole = read) => {
       const answers = new Map<InstanceId, NodeAnswer>();
       try {
         const pages = paginateListCommandInvocations(
@@ -148,12 +149,15 @@ export function ssmNodeShell(
         );
         for await (const page of pages)
           for (const one of page.CommandInvocations ?? [])
-            if (one.InstanceId)
+            if (one.InstanceId && (nodes?.includes(instanceId(one.InstanceId)) ?? true))
               answers.set(instanceId(one.InstanceId), isCut(one) ? CUT : listedAnswer(one, clock.now()));
       } catch (error) {
         throw ssmError(error);
       }
-      for (const [id, answer] of answers) if (answer === CUT) answers.set(id, await read(commandId, id));
+      const truncated = [...answers.keys()].filter((id) => answers.get(id) === CUT);
+      await inFlight(READS_AT_ONCE, truncated, async (id) => {
+        answers.set(id, await readWhole(commandId, id));
+      });
       return answers;
     },
   };
@@ -242,7 +246,7 @@ const refusedNodes = (error: unknown, ids: readonly InstanceId[]): NodesRefusedE
   const nodes = ids.length === 1 ? ids : ids.filter((id) => named.has(id));
   const message = `SSM does not take ${nodes.join(', ') || 'one of the nodes'}: ${error.message}`;
   return error.name === 'InvalidInstanceId' || nodes.some((id) => named.has(id))
-    ? new NodesRefusedError(message, nodes)
+    ? new NodesRefusedError(message, nodes, { cause: error, denied: error.name !== 'InvalidInstanceId' })
     : undefined;
 };
 

@@ -13,10 +13,14 @@ export interface NodeShell {
   /** The command's current state on one node. */
   read(commandId: string, id: InstanceId): Promise<NodeAnswer>;
   /**
-   * Reads the answers of all nodes of a command. An answer longer than 2,500 characters takes one more call.
+   * Reads the answers of a command's `nodes`, by default all. An answer longer than 2,500 characters takes a call of `readWhole`.
    * An instance plugin cannot list a command's nodes, so it needs `nodes`.
    */
-  readAll(commandId: string, nodes?: readonly InstanceId[]): Promise<ReadonlyMap<InstanceId, NodeAnswer>>;
+  readAll(
+    commandId: string,
+    nodes?: readonly InstanceId[],
+    readWhole?: NodeShell['read'],
+  ): Promise<ReadonlyMap<InstanceId, NodeAnswer>>;
 }
 
 export type NodeAnswer =

@@ -99,6 +99,8 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   absentSince: undefined,
   goneAt: undefined,
   unanswered: undefined,
+  unreached: undefined,
+  unasked: undefined,
   unstarted: undefined,
   sickSince: undefined,
   excused: undefined,

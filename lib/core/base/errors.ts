@@ -41,8 +41,15 @@ export class NotSignedError extends HoldfastError {
 /** These nodes accept no command: they are terminating, or permission is missing. Nothing was sent to any node. */
 export class NodesRefusedError extends RefusedError {
   readonly nodes: readonly string[];
-  constructor(message: string, nodes: readonly string[]) {
-    super(message);
+  /** A policy denies the command, which says nothing about the nodes. */
+  readonly denied: boolean;
+  constructor(
+    message: string,
+    nodes: readonly string[],
+    options?: ErrorOptions & { readonly denied?: boolean },
+  ) {
+    super(message, options);
+    this.denied = options?.denied ?? false;
     this.nodes = nodes;
   }
 }

@@ -20,6 +20,8 @@ export const applyHealth = (
 
 const needsWrite = (after: InstanceRecord, before: InstanceRecord | undefined): boolean =>
   after.health !== before?.health ||
+  after.unreached !== before.unreached ||
+  after.unasked !== before.unasked ||
   after.leader !== before.leader ||
   after.unstarted?.failures !== before.unstarted?.failures ||
   (after.unstarted !== undefined && after.healthReason !== before.healthReason);

@@ -126,6 +126,10 @@ export interface HealthReport {
   readonly leader?: true;
   /** The check itself failed and says nothing about the instance. This is never a reason to terminate it. */
   readonly unanswered?: true;
+  /** The check ran, but the node was not Online or returned no result. */
+  readonly unreached?: true;
+  /** The check did not run, because a call was throttled, or was refused or lost. */
+  readonly unasked?: 'throttled' | 'failed';
   /** The output of a user's command. It may hold secrets, so it is never stored or published. */
   readonly output?: string;
   /** The check could not start, which is a failure: `threshold` of them in a row, an interval apart, make the instance unhealthy. */
@@ -209,6 +213,10 @@ export interface InstanceRecord {
   readonly everHealthy: boolean;
   /** The member's health has not been checked yet, or the last check got no answer. */
   readonly unanswered?: true;
+  /** The last check ran, but the node was not Online or returned no result. */
+  readonly unreached?: true;
+  /** The last check did not run, so the unknown health says nothing about the node or its zone. */
+  readonly unasked?: HealthReport['unasked'];
   /** Set while the node's agent cannot start the health check. A lost answer does not clear it. */
   readonly unstarted?: UnstartedChecks;
   readonly stateReason?: { readonly code: string; readonly message: string };

@@ -35,7 +35,7 @@ export const withReported = (
   for (const report of reported) {
     const before = reports.get(report.instance);
     if (before === undefined) continue;
-    const { unanswered: _, ...answer } = before;
+    const { unanswered: _, unreached: __, unasked: ___, ...answer } = before;
     merged.set(report.instance, { ...answer, ...asHealth(report) });
   }
   return merged;

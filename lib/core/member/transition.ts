@@ -90,7 +90,7 @@ export const launchedRecord = (
 
 /** The only function that changes a member's record. It returns the same object when the event is known or stale. */
 export const transition = (record: InstanceRecord, event: MemberEvent, now: Instant): InstanceRecord => {
-  const change = changeBy(record, event, now);
+  const change = withCheckOutcome(changeBy(record, event, now));
   const keys = Object.keys(change) as (keyof InstanceRecord)[];
   if (keys.every((key) => equal(change[key], record[key]))) return record;
   const next = { ...record, ...change };
@@ -100,6 +100,10 @@ export const transition = (record: InstanceRecord, event: MemberEvent, now: Inst
 
 /** Fields to set. `undefined` removes a field. */
 type Change = Partial<InstanceRecord>;
+
+/** The outcome of the last check ends with the health that it explains. */
+const withCheckOutcome = (change: Change): Change =>
+  'health' in change ? { unreached: undefined, unasked: undefined, ...change } : change;
 
 const changeBy = (record: InstanceRecord, event: MemberEvent, now: Instant): Change => {
   switch (event.kind) {
@@ -298,6 +302,8 @@ const answered = (record: InstanceRecord, report: HealthReport, draining: boolea
   const answer = {
     healthReason: reason,
     unanswered,
+    unreached: report.unreached,
+    unasked: report.unasked,
     leader: unanswered ? record.leader : report.leader,
     unstarted: report.unstarted ?? (unanswered && record.unstarted),
   };
