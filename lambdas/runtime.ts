@@ -43,7 +43,7 @@ import type { Team } from '../lib/core/access/team.js';
 import { ENVIRONMENT, SWEEP_PERIOD_SECONDS } from '../lib/core/deployment.js';
 import { flavorRegistry } from '../lib/flavors/index.js';
 import type { Callers } from '../lib/ports/callers.js';
-import type { Clock } from '../lib/ports/clock.js';
+import type { TimerClock } from '../lib/ports/clock.js';
 import type { DocumentSigners } from '../lib/ports/document-signers.js';
 import type { FlavorRegistry } from '../lib/ports/flavor.js';
 import type { GroupStore } from '../lib/ports/group-store.js';
@@ -57,7 +57,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /** The dependencies that the local cloud and tests replace. */
 export interface Surroundings {
   readonly clients: AwsClients;
-  readonly clock: Clock;
+  readonly clock: TimerClock;
   readonly random: Random;
   readonly log: Log;
   /** Writes one line in the embedded metric format. */

@@ -1,10 +1,14 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import type { Clock } from '../lib/ports/clock.js';
+import type { TimerClock } from '../lib/ports/clock.js';
 import type { Random } from '../lib/ports/random.js';
 
-export const systemClock: Clock = {
+export const systemClock: TimerClock = {
   now: () => Date.now(),
   sleep: (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds)),
+  at: (time, callback) => {
+    const timer = setTimeout(callback, Math.max(0, time - Date.now()));
+    return { cancel: () => clearTimeout(timer) };
+  },
 };
 
 export const systemRandom: Random = {

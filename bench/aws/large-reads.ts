@@ -1,7 +1,7 @@
 import { GetMetricDataCommand } from '@aws-sdk/client-cloudwatch';
 import { EC2ServiceException } from '@aws-sdk/client-ec2';
-import { OTHERS } from '../../lib/aws/client-config.js';
 import { describeTypes } from '../../lib/aws/ec2/find-types.js';
+import { OTHERS } from '../../lib/core/base/patience.js';
 import type { Clients } from './clients.js';
 import type { Made } from './documents.js';
 import type { Belief } from './judge.js';

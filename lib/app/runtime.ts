@@ -7,7 +7,7 @@ import type { Observation } from '../core/group/observation.js';
 import type { Plan } from '../core/plan.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import type { Callers } from '../ports/callers.js';
-import type { Clock } from '../ports/clock.js';
+import type { TimerClock } from '../ports/clock.js';
 import type { ClusterParameters } from '../ports/cluster-parameters.js';
 import type { DocumentSigners } from '../ports/document-signers.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
@@ -85,7 +85,7 @@ export interface Runtime {
   readonly callers?: Callers;
   /** Absent unless the control plane keeps an audit. */
   readonly audit?: Audit;
-  readonly clock: Clock;
+  readonly clock: TimerClock;
   readonly random: Random;
   readonly store: GroupStore;
   readonly instances: InstanceProvider;

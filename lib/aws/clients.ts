@@ -9,15 +9,8 @@ import { SFNClient } from '@aws-sdk/client-sfn';
 import { SQSClient } from '@aws-sdk/client-sqs';
 import { SSMClient } from '@aws-sdk/client-ssm';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
-import {
-  clientConfig,
-  type Environment,
-  FLEET,
-  FUNCTIONS,
-  OTHERS,
-  type Patience,
-  TABLE,
-} from './client-config.js';
+import { FLEET, FUNCTIONS, OTHERS, type Patience, TABLE } from '../core/base/patience.js';
+import { clientConfig, type Environment } from './client-config.js';
 
 export interface AwsClients {
   readonly ec2: EC2Client;

@@ -1,8 +1,9 @@
 import { SFNClient, StartExecutionCommand } from '@aws-sdk/client-sfn';
 import { ThrottledError, UnansweredError } from '../core/base/errors.js';
+import { OTHERS } from '../core/base/patience.js';
 import { ENVIRONMENT, TASK_VERSION } from '../core/deployment.js';
 import type { RolloutExecutions } from '../ports/outbox.js';
-import { clientConfig, type Environment, OTHERS } from './client-config.js';
+import { clientConfig, type Environment } from './client-config.js';
 import { isUnanswered } from './lost-answer.js';
 
 /** The codes for throttling: those of the Step Functions API Reference ("Common Errors"), and AWS's generic ones. */

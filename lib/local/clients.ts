@@ -15,7 +15,8 @@ import type { CallLog } from './call-log.js';
 import { interceptDynamo, repeatLostAnswers } from './dynamodb/intercept-dynamo.js';
 import type { LocalDynamoDb } from './dynamodb/local-dynamodb.js';
 import type { Line } from './dynamodb/one-at-a-time.js';
-import { CrashError, type Faults, faultInterceptor } from './faults/faults.js';
+import { CrashError, faultInterceptor } from './faults/faults.js';
+import { type AttemptsWorld, sdkAttempts } from './faults/sdk-attempts.js';
 import { killGuard } from './lambda/invocation.js';
 import { LOCAL_REGION } from './place.js';
 import { type Answer, type Interceptor, routeClient } from './route-client.js';
@@ -36,18 +37,17 @@ export interface Clients {
   readonly autoScaling: AutoScalingClient;
 }
 
-export interface ClientsWorld {
+export interface ClientsWorld extends AttemptsWorld {
   readonly answers: Readonly<Record<Exclude<keyof Clients, 'dynamo'>, Answer>>;
   readonly dynamo: Pick<LocalDynamoDb, 'answer'>;
   /** All principals share this queue. */
   readonly dynamoLine: Line;
   readonly authorise: Authoriser;
   readonly callLog: CallLog;
-  readonly faults: Faults;
 }
 
 /**
- * The clients of one principal. A call passes through the kill guard, the call log, authorization and fault injection.
+ * The clients of one principal. A call passes through the kill guard, the call log, the SDK's attempts, authorization and fault injection.
  * The EC2 emulator injects its own faults.
  */
 export function clientsOf(principal: string, world: ClientsWorld): Clients {
@@ -55,6 +55,7 @@ export function clientsOf(principal: string, world: ClientsWorld): Clients {
   const guarded: readonly Interceptor[] = [
     killGuard((error) => error instanceof CrashError),
     callLog.intercept(principal),
+    sdkAttempts(principal, world),
     authorisation(principal, world.authorise),
   ];
   const faulty = (service: string) => [...guarded, faultInterceptor(faults, failureOf(service))];

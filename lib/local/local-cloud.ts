@@ -234,6 +234,12 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
   };
   const dynamo = options.dynamo ?? ourDynamo();
 
+  // Another DynamoDB may do real I/O, during which time must stand still even if its caller also sleeps elsewhere.
+  const table: Pick<LocalDynamoDb, 'answer'> = options.dynamo
+    ? { answer: (operation, input) => clock.run(() => dynamo.answer(operation, input), 'DynamoDB') }
+    : dynamo;
+  // Retries have their own random numbers, so that a fault does not change the IDs of a seed.
+  const jitter = seededRandom(options.seed);
   const dynamoLine = oneAtATime();
   const clients = new Map<string, Clients>();
   const clientsFor = (principal: string): Clients => {
@@ -252,11 +258,13 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
           elb: elb.answer,
           autoScaling: autoScaling.answer,
         },
-        dynamo,
+        dynamo: table,
         dynamoLine,
         authorise: options.authorise ?? allowAll,
         callLog: log,
         faults,
+        clock,
+        jitter,
       });
     clients.set(principal, made);
     return made;

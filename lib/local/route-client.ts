@@ -35,7 +35,7 @@ const CALLED_COMMAND = /Command$/;
 
 /**
  * Answers a real SDK v3 client in process. Commands, paginators, waiters and typed exceptions work without a network,
- * but the SDK's retries are never reached. The first interceptor is the outermost.
+ * but the SDK's retries are never reached (see `sdkAttempts`). The first interceptor is the outermost.
  * @returns the same client.
  */
 export function routeClient<Client extends RoutableClient>(

@@ -1,3 +1,4 @@
+import type { Timers } from '../core/base/before-deadline.js';
 import type { Instant } from '../core/base/ids.js';
 
 /** The source of time, which tests replace with a virtual clock. */
@@ -6,3 +7,6 @@ export interface Clock {
   /** Resolves `milliseconds` later, on this clock. */
   sleep(milliseconds: number): Promise<void>;
 }
+
+/** The clock of a function, which also sets deadlines. */
+export interface TimerClock extends Clock, Timers {}

@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { requestDigest } from '../../core/access/caller-proof.js';
 import { HoldfastError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
+import { FUNCTIONS } from '../../core/base/patience.js';
 import type { ApiAlias } from '../../core/deployment.js';
-import { clientConfig, FUNCTIONS } from '../client-config.js';
+import { clientConfig } from '../client-config.js';
 import { proveCaller } from '../prove-caller.js';
 
 /** The group API of a deployed control plane. */

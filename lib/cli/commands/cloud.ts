@@ -229,6 +229,9 @@ const fault: Command = {
   examples: [
     'holdfast cloud fault no-capacity zone=eu-west-1a times=3',
     'holdfast cloud fault deleted id=ami-0abc',
+    'holdfast cloud fault deny operation=SendCommand function=sweep',
+    'holdfast cloud fault hang service=EventBridge',
+    'holdfast cloud fault rate service=SSM perSecond=5',
     'holdfast cloud fault events how=never',
     'holdfast cloud fault --clear',
   ],

@@ -1,4 +1,5 @@
 import type { Issue } from '../../core/base/issue.js';
+import { FUNCTIONS, type FunctionName } from '../../core/deployment.js';
 import type { Market } from '../../core/spec/group-spec.js';
 
 /** A rule's lifetime. Without limits, it applies until it is removed. */
@@ -7,6 +8,29 @@ interface Limits {
   readonly times?: number;
   /** Ends this long after it was added. */
   readonly forMs?: number;
+}
+
+/** The SDK's names of the services that the local cloud has. */
+const SERVICES = [
+  'Auto Scaling',
+  'CloudWatch',
+  'DynamoDB',
+  'EC2',
+  'Elastic Load Balancing v2',
+  'EventBridge',
+  'Lambda',
+  'S3',
+  'SFN',
+  'SQS',
+  'SSM',
+];
+
+/** The calls that a rule applies to. An absent field matches every call. */
+export interface CallPattern {
+  readonly service?: string;
+  readonly operation?: string;
+  /** The caller. */
+  readonly function?: FunctionName;
 }
 
 /** One fault as plain JSON, as tests script it and `cloud fault` sends it. */
@@ -25,8 +49,24 @@ export type FaultRule = Limits &
         readonly operation?: string;
         readonly chance?: number;
       }
+    | (CallPattern & {
+        /** A service control policy denies the calls. */
+        readonly kind: 'deny';
+      })
+    | (CallPattern & {
+        /** Each attempt has no effect, and ends with the client's timeout. */
+        readonly kind: 'hang';
+      })
+    | (CallPattern & {
+        /** Attempts above the rate are throttled. Each operation has a bucket of `burst` tokens, by default those of two seconds. */
+        readonly kind: 'rate';
+        readonly perSecond: number;
+        readonly burst?: number;
+        /** The operations of a service share one bucket. */
+        readonly shared?: 'service';
+      })
     | {
-        /** Calls of the operation, or of all operations, are throttled and have no effect. */
+        /** Calls are throttled at once and have no effect, as if the SDK's retries had failed too. Compare `rate`. */
         readonly kind: 'throttle';
         readonly service?: string;
         readonly operation?: string;
@@ -207,10 +247,23 @@ const number = (from: number, to: number, required: boolean, whole = true) =>
 const word = (...of: string[]) => ({ is: 'word', of, required: true }) as const;
 const market = { is: 'word', of: ['on-demand', 'spot'], required: false } as const;
 const duration = number(0, DAY_MS, true);
+const calls: Shape = {
+  service: { is: 'word', of: SERVICES, required: false },
+  operation: text,
+  function: { is: 'word', of: FUNCTIONS, required: false },
+};
 
 const SHAPES: Readonly<Record<FaultKind, Shape>> = {
   'read-lag': { ms: number(0, OLDEST_READ_MS, true), operation: text },
   'stale-read': { ms: number(0, OLDEST_READ_MS, true), operation: text, chance: number(0, 1, false, false) },
+  deny: calls,
+  hang: calls,
+  rate: {
+    perSecond: number(0, 1_000_000, true, false),
+    burst: number(1, 1_000_000, false),
+    shared: { is: 'word', of: ['service'], required: false },
+    ...calls,
+  },
   throttle: { service: text, operation: text },
   outage: { service: text },
   'answer-lost': { service: text, operation: text },

@@ -3,7 +3,7 @@ import type { Market } from '../../core/spec/group-spec.js';
 import type { Random } from '../../ports/random.js';
 import type { Interceptor } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import type { FaultKind, FaultRule } from './fault-rule.js';
+import type { CallPattern, FaultKind, FaultRule } from './fault-rule.js';
 import { type BucketSize, tokenBucket } from './token-bucket.js';
 
 /** Simulates the death of a function's process. Application code must not catch it and continue. */
@@ -21,6 +21,8 @@ export interface LaunchPlace {
   readonly market: Market;
 }
 
+export type AttemptFault = 'denied' | 'hangs' | 'throttled';
+
 export interface CallFaults {
   readonly before?: 'throttle' | 'outage' | 'crash';
   readonly after?: 'answer-lost' | 'crash';
@@ -35,6 +37,8 @@ export interface CallFaults {
 export interface Faults {
   /** Queried once for every call of every service. */
   call(service: string, operation: string): CallFaults;
+  /** Queried for each attempt that the SDK makes of a call. */
+  attempt(principal: string, service: string, operation: string): AttemptFault | undefined;
   /** How old the state is that this call sees, in milliseconds. */
   readAge(operation: string): number;
   emptyPage(operation: string): boolean;
@@ -79,6 +83,7 @@ export interface Faults {
 
 export const noFaults = (): Faults => ({
   call: () => ({}),
+  attempt: () => undefined,
   readAge: () => 0,
   emptyPage: () => false,
   noCapacity: () => false,
@@ -131,6 +136,8 @@ interface Entry {
   calls: number;
   /** The bucket of a limit on launches. */
   take?: (tokens: number) => boolean;
+  /** The buckets of a rate. */
+  buckets?: Map<string, () => boolean>;
 }
 
 /** The resource bucket of RunInstances: EC2 Developer Guide, "Request throttling for the Amazon EC2 API". */
@@ -186,7 +193,31 @@ export function scriptedFaults(
     return undefined;
   };
 
+  const exceedsRate = (
+    { entry, rule }: { entry: Entry; rule: RuleOf<'rate'> },
+    service: string,
+    operation: string,
+  ): boolean => {
+    const { perSecond, burst = Math.ceil(2 * perSecond), shared } = rule;
+    const key = shared ? service : `${service} ${operation}`;
+    entry.buckets ??= new Map();
+    const take = entry.buckets.get(key) ?? tokenBucket(clock, { holds: burst, refillsPerSecond: perSecond });
+    entry.buckets.set(key, take);
+    if (take()) return false;
+    if (entry.usesLeft !== undefined) entry.usesLeft -= 1;
+    return true;
+  };
+
   return {
+    attempt: (principal, service, operation) => {
+      const matches = (rule: CallPattern) =>
+        concerns(rule, service, operation) &&
+        (rule.function === undefined || principal.endsWith(`-${rule.function}`));
+      if (use('hang', matches)) return 'hangs';
+      if (use('deny', matches)) return 'denied';
+      const rate = find('rate', matches);
+      return rate && exceedsRate(rate, service, operation) ? 'throttled' : undefined;
+    },
     call: (service, operation) => {
       const crash = crashes(service, operation);
       if (crash === 'before') return { before: 'crash' };

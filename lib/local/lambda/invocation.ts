@@ -7,6 +7,8 @@ export interface Invocation {
   readonly functionName: string;
   readonly requestId: string;
   readonly deadline: Instant;
+  /** The number of its execution environment. Concurrent invocations of a function have different ones. */
+  readonly environment?: number;
   /** The reason, if the invocation was killed. */
   killed?: string;
   /** Notifies the waiting caller. */

@@ -39,6 +39,8 @@ export interface Ran {
   readonly durationMs: number;
 }
 
+const busyEnvironments = new WeakMap<LocalFunction, Set<number>>();
+
 /**
  * Runs a function as its own process on the clock, until it returns, throws, crashes or times out. A killed invocation
  * may keep computing, but its calls reject.
@@ -53,12 +55,17 @@ export async function invokeFunction(
   const { name, handler, options } = called;
   const startedAt = clock.now();
   const deadline = startedAt + options.timeoutSeconds * 1000;
+  const busy = busyEnvironments.get(called) ?? new Set<number>();
+  let environment = 0;
+  while (busy.has(environment)) environment += 1;
+  busyEnvironments.set(called, busy.add(environment));
   const outcome = await clock.wait(
     new Promise<Outcome>((resolve) => {
       const invocation: Invocation = {
         functionName: name,
         requestId,
         deadline,
+        environment,
         onKill: (reason) => {
           timer.cancel();
           resolve(
@@ -88,6 +95,7 @@ export async function invokeFunction(
         );
     }),
   );
+  busy.delete(environment);
   return { outcome, startedAt, durationMs: clock.now() - startedAt };
 }
 

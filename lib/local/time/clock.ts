@@ -16,8 +16,8 @@ export interface Timer {
  * A *process* is work that takes no virtual time, such as a request, an invocation or a timer's callback. It may do
  * real I/O. Time stands still while any process runs, and a process inside `sleep` or `wait` is not running.
  *
- * **A process may sleep in only one place at a time.** Start each sleeping branch of a `Promise.all` with `run`, and
- * await them all with `wait`. A process may wait in several places at once, as long as it does no real I/O meanwhile.
+ * A process may sleep and wait in several places at once. It is not running while any of them is pending, so real I/O beside
+ * them needs a process of its own (`run`).
  */
 export interface LocalClock extends Clock {
   /**
@@ -105,14 +105,9 @@ export function virtualClock(start: Instant, options: { readonly stallMs?: numbe
   };
 
   /** Marks the calling process as paused, until the returned function is called. */
-  const pause = (verb: 'sleeps' | 'waits'): (() => void) => {
+  const pause = (): (() => void) => {
     const process = ownProcess();
     if (!process || process.ended) return () => {};
-    if (process.pauses > 0 && verb === 'sleeps') {
-      throw new Error(
-        `process "${process.name}" ${verb} in two places at once: start each branch with run()`,
-      );
-    }
     process.pauses += 1;
     stop(process);
     return () => {
@@ -191,14 +186,14 @@ export function virtualClock(start: Instant, options: { readonly stallMs?: numbe
     run,
     sleep: (milliseconds) =>
       new Promise((resolve) => {
-        const resume = pause('sleeps');
+        const resume = pause();
         schedule(now + milliseconds, () => {
           resume();
           resolve();
         });
       }),
     wait: async (promise) => {
-      const resume = pause('waits');
+      const resume = pause();
       try {
         return await promise;
       } finally {

@@ -4,6 +4,7 @@ import type { LoadRuntime } from '../../../lib/app/runtime.js';
 import { ThrottledError } from '../../../lib/core/base/errors.js';
 import type { LoadSource } from '../../../lib/core/scaling/load-source.js';
 import type { Points } from '../../../lib/core/scaling/read-points.js';
+import { virtualClock } from '../../../lib/local/time/clock.js';
 import type { MetricQuery } from '../../../lib/ports/metric-reader.js';
 import { recordingLog } from '../../aws/recording-log.js';
 import { NOON } from '../../support/planner-samples.js';
@@ -26,7 +27,7 @@ beforeEach(() => {
   said = { Sessions: steady(700), RequestCount: steady(9000), HealthyHostCount: steady(2) };
   recording = recordingLog();
   runtime = {
-    clock: { now: () => NOON, sleep: async () => undefined },
+    clock: virtualClock(NOON),
     log: recording.log,
     queues: { messages: async () => 12 },
     targetGroups: {

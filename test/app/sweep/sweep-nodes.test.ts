@@ -58,7 +58,7 @@ beforeEach(async () => {
     clusters,
     flavors,
     log,
-    clock: { now: () => 0, sleep: async () => {} },
+    clock: { now: () => 0, sleep: async () => {}, at: () => ({ cancel: () => {} }) },
     plugins: NO_PLUGINS,
     parser: specParser(flavors),
   };

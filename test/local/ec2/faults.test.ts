@@ -224,6 +224,9 @@ describe('parseFaultRule', () => {
     const rules: readonly Record<string, unknown>[] = [
       { kind: 'read-lag', ms: 3_000 },
       { kind: 'stale-read', ms: 3_000, chance: 0.3 },
+      { kind: 'deny', service: 'SSM', function: 'sweep' },
+      { kind: 'hang', operation: 'PutEvents' },
+      { kind: 'rate', perSecond: 10, burst: 40, shared: 'service' },
       { kind: 'throttle', operation: 'RunInstances', times: 3 },
       { kind: 'outage', service: 'EC2', forMs: 3_600_000 },
       { kind: 'answer-lost' },

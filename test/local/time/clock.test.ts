@@ -120,11 +120,16 @@ describe('virtualClock', () => {
     expect(trail).toEqual(['1020 quick', '1050 slow', '1055 joined']);
   });
 
-  test('it refuses a process that sleeps in two places at once', async () => {
-    const clock = virtualClock(0);
-    const work = clock.run(async () => Promise.all([clock.sleep(1), clock.sleep(2)]), 'twofold');
-    await expect(work).rejects.toThrow('process "twofold" sleeps in two places at once');
-    await clock.advance(10);
+  test('it lets a process sleep in several places at once', async () => {
+    const { clock, trail, note } = clockWithTrail();
+    const twice = async (name: string, ms: number) => {
+      await clock.sleep(ms);
+      await clock.sleep(ms);
+      note(name);
+    };
+    void clock.run(() => Promise.all([twice('slow', 30), twice('quick', 10)]).then(() => note('joined')));
+    await clock.advance(100);
+    expect(trail).toEqual(['1020 quick', '1060 slow', '1060 joined']);
   });
 
   test('it rethrows what timers threw, and carries on afterwards', async () => {

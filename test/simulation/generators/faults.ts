@@ -62,6 +62,11 @@ export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): read
       return luck.chance(0.1)
         ? [{ kind, service: 'EC2', forMs: 3_600_000 }]
         : [{ kind, service: luck.one(SERVICES), forMs: luck.from(10, 180) * 1000 }];
+    case 'deny':
+    case 'hang':
+      return [{ kind, service: call.service, forMs }];
+    case 'rate':
+      return [{ kind, service: call.service, perSecond: luck.one([0, 0.1, 1]), forMs }];
     case 'answer-lost':
       return [{ kind, ...call, times }];
     case 'late-effect':

@@ -11,7 +11,7 @@ import { type Deployed, definitionOf, deployLocal } from '../../../lib/local/dep
 import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
-import type { Clock } from '../../../lib/ports/clock.js';
+import type { TimerClock } from '../../../lib/ports/clock.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import type { MetricReader } from '../../../lib/ports/metric-reader.js';
 import type { Queues } from '../../../lib/ports/queues.js';
@@ -50,7 +50,7 @@ export interface PlaneOptions {
   readonly cloud: LocalCloud;
   readonly name: PlaneName;
   /** The clock of the functions, which differs between sandboxes. */
-  readonly clock: Clock;
+  readonly clock: TimerClock;
   /** Adds faults and witnesses to a function's calls on its table. */
   readonly around: (table: MemoryTable, store: GroupStore) => GroupStore;
   /** Observes the loads that the functions read. */

@@ -8,7 +8,7 @@ import { playDisks } from '../../../lib/local/models/disks.js';
 import { type Models, models } from '../../../lib/local/models/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type VirtualClock, virtualClock } from '../../../lib/local/time/clock.js';
-import type { Clock } from '../../../lib/ports/clock.js';
+import type { TimerClock } from '../../../lib/ports/clock.js';
 import { pairName, pairsOf } from '../generators/features.js';
 import { INTERFACES, SCARCE_TYPE, TARGET_GROUP } from '../generators/spec-of.js';
 import type { PlaneName, Story } from '../generators/story.js';
@@ -338,15 +338,15 @@ const onlyFunctions = (faults: ScriptedFaults): Faults => ({
 });
 
 /** Each invocation runs in a sandbox whose clock is off by its own share of the skew. */
-const skewedClock = (clock: VirtualClock, { skewMs }: Story): Clock => ({
-  now: () => {
+const skewedClock = (clock: VirtualClock, { skewMs }: Story): TimerClock => {
+  const now = () => {
     const id = currentInvocation()?.requestId;
     if (skewMs === 0 || id === undefined) return clock.now();
     const share = Number.parseInt(id.slice(0, 6), 16) / 0xff_ffff;
     return clock.now() + Math.round((share - 0.5) * skewMs);
-  },
-  sleep: (ms) => clock.sleep(ms),
-});
+  };
+  return { now, sleep: clock.sleep, at: (time, callback) => clock.at(time + clock.now() - now(), callback) };
+};
 
 /** Far more than all functions of a story make at one moment. */
 const MOST_CALLS_AT_ONCE = 20_000;

@@ -4,6 +4,7 @@ import type { LoadRuntime } from '../../../../lib/app/runtime.js';
 import { NotFoundError, RefusedError, ThrottledError } from '../../../../lib/core/base/errors.js';
 import type { TrackedLoad } from '../../../../lib/core/scaling/load-source.js';
 import type { Points } from '../../../../lib/core/scaling/read-points.js';
+import { virtualClock } from '../../../../lib/local/time/clock.js';
 import { recordingLog } from '../../../aws/recording-log.js';
 import { NOON, revisionOf } from '../../../support/planner-samples.js';
 
@@ -44,7 +45,7 @@ const worldOf = (world: World = {}): LoadRuntime => {
     return what;
   };
   return {
-    clock: { now: () => NOON, sleep: async () => undefined },
+    clock: virtualClock(NOON),
     log: recordingLog().log,
     queues: { messages: () => told(queue ?? 35) },
     targetGroups: {

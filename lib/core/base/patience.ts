@@ -1,0 +1,16 @@
+/** An SDK client's timeouts for each attempt, and its attempts. The local cloud's clients have the same. */
+export interface Patience {
+  readonly connectMs: number;
+  readonly answerMs: number;
+  readonly attempts: number;
+}
+
+/** DynamoDB responds in milliseconds, so a slow response is treated as lost. Every write is safe to retry. */
+export const TABLE: Patience = { connectMs: 1000, answerMs: 2500, attempts: 4 };
+/**
+ * RunInstances takes seconds for a hundred instances. Two attempts fit into the 20 s that a pass reserves for a call.
+ */
+export const FLEET: Patience = { connectMs: 1000, answerMs: 8000, attempts: 2 };
+export const OTHERS: Patience = { connectMs: 1500, answerMs: 5000, attempts: 3 };
+/** The invoked function runs for up to a minute. An unanswered call is not retried, because it may still be running. */
+export const FUNCTIONS: Patience = { connectMs: 1500, answerMs: 65_000, attempts: 1 };
