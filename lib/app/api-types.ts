@@ -7,6 +7,7 @@ import type {
   Committed,
   EvacuationView,
   EventView,
+  FleetProblemView,
   GroupLine,
   GroupView,
   InstanceDescriptionView,
@@ -122,7 +123,10 @@ export interface Api {
   };
   /** The state that the last passes observed. `Fresh` requests another pass; the group is not converged until it has run. */
   'Group.DescribeGroup': { params: { ID: string; Fresh?: boolean }; result: GroupView };
-  'Group.List': { params: { ID?: string }; result: { Groups: readonly GroupLine[] } };
+  'Group.List': {
+    params: { ID?: string };
+    result: { Groups: readonly GroupLine[]; Fleet?: readonly FleetProblemView[] };
+  };
   'Group.History': { params: { ID: string }; result: { ID: string; Revisions: readonly RevisionView[] } };
   /** The trusted keys and the number of signatures that a document needs, which may be 0. */
   'Group.Signers': {

@@ -61,6 +61,13 @@ export interface ProblemView {
   readonly Steps?: readonly StepView[];
 }
 
+/** A problem of the control plane itself. `Name` and `Diagnosis.Resource` identify it. */
+export interface FleetProblemView extends ProblemView {
+  readonly Level: 'notice' | 'blocked' | 'warning';
+  /** The affected groups; absent if any group may be affected. */
+  readonly Groups?: readonly string[];
+}
+
 /** A group's state, as every view shows it (docs/reference/status.md). */
 export interface StateView {
   /** The worst problem of a blocked group, or else what the group is doing, such as `updating` or `converged`. */

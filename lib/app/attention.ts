@@ -1,6 +1,6 @@
 import { isWarning, problemRank } from '../core/state/problem.js';
 import { plural } from '../core/text/plural.js';
-import type { EvacuationView, GroupLine, GroupView, ProblemView } from './api-views.js';
+import type { EvacuationView, FleetProblemView, GroupLine, GroupView, ProblemView } from './api-views.js';
 import { stateOf } from './state-views.js';
 
 /** One problem, notice, freeze or evacuation, as `holdfast status --json` lists it. */
@@ -13,6 +13,8 @@ export interface AttentionItem extends ProblemView {
   readonly Name: string;
   /** The group; absent if the item applies to the whole fleet. */
   readonly Group?: string;
+  /** The groups that a problem of the control plane affects, if they are known. */
+  readonly Groups?: readonly string[];
   readonly Zone?: string;
   /** When a freeze or an evacuation expires. */
   readonly Until?: string;
@@ -24,6 +26,7 @@ export interface AttentionItem extends ProblemView {
 export const attentionOf = (
   groups: readonly GroupLine[],
   evacuations: readonly EvacuationView[] = [],
+  fleet: readonly FleetProblemView[] = [],
 ): readonly AttentionItem[] => {
   const active = groups.filter((group) => stateOf(group).Condition !== 'inactive');
   const problems = active.flatMap(problemItems);
@@ -34,6 +37,7 @@ export const attentionOf = (
     ...freezeItems(active),
     ...evacuations.map(evacuationItem),
     ...unobserved.map(({ Group: _, ...item }) => item),
+    ...fleet,
     ...problems.filter((item) => !isUnobserved(item)),
   ].sort(byUrgency);
 };

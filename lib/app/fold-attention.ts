@@ -26,7 +26,7 @@ export const foldAttention = (items: readonly AttentionItem[]): readonly Attenti
       ...root,
       Level: same[0].Level,
       ...(Until !== undefined && { Until }),
-      Groups: [...new Set([root, ...same].flatMap(({ Group }) => Group ?? []))],
+      Groups: [...new Set([root, ...same].flatMap(({ Group, Groups }) => Group ?? Groups ?? []))],
       Consequences: [...new Set(same.map(({ Name }) => Name))].filter(
         (it) => it !== root.Name && it !== 'freeze',
       ),
@@ -40,5 +40,9 @@ const keyOf = ({ Stack, Group, Zone, Name, Diagnosis }: AttentionItem): string =
   if (name === 'not observed') return JSON.stringify([Stack, name]);
   if (name === 'freeze' || name === 'frozen')
     return JSON.stringify([Stack, 'freeze', isShared ? undefined : Group]);
-  return JSON.stringify(isShared ? [Stack, Diagnosis.Kind, Diagnosis.Resource] : [Stack, name, Group, Zone]);
+  return JSON.stringify(
+    isShared
+      ? [Stack, Diagnosis.Kind, Diagnosis.Resource]
+      : [Stack, name, Group ?? Diagnosis?.Resource, Zone],
+  );
 };

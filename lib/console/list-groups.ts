@@ -1,4 +1,4 @@
-import type { EvacuationView, GroupLine } from '../app/api-types.js';
+import type { EvacuationView, FleetProblemView, GroupLine } from '../app/api-types.js';
 import { attentionOf, byUrgency } from '../app/attention.js';
 import { foldAttention } from '../app/fold-attention.js';
 import { Failure } from '../cli/failure.js';
@@ -21,6 +21,7 @@ export interface Listed {
 interface StackState {
   readonly lines: readonly GroupLine[];
   readonly evacuations: readonly EvacuationView[];
+  readonly fleet?: readonly FleetProblemView[];
   readonly failure?: Failure;
 }
 
@@ -50,8 +51,8 @@ export const groupLister = (
     const qualified = ({ label, lines }: (typeof all)[number]) =>
       label === undefined ? lines : lines.map((line) => ({ ...line, ID: `${label}/${line.ID}` }));
     const silent = all.filter(({ failure }) => failure !== undefined).flatMap(qualified);
-    const items = all.flatMap(({ label, lines, evacuations, failure }) =>
-      (failure ? [unreachableItem(failure)] : attentionOf(lines, evacuations)).map((item) => ({
+    const items = all.flatMap(({ label, lines, evacuations, fleet, failure }) =>
+      (failure ? [unreachableItem(failure)] : attentionOf(lines, evacuations, fleet)).map((item) => ({
         ...(selection ? addressProblem(selection, label, item) : item),
         Stack: label,
       })),
@@ -71,12 +72,12 @@ const stackReader = (target: Target, evacuationsMs: number): ((now: number) => P
   return async (now) => {
     const isDue = last.evacuations.length === 0 || now - evacuationsAt >= evacuationsMs;
     try {
-      const [{ Groups }, evacuations] = await Promise.all([
+      const [{ Groups, Fleet }, evacuations] = await Promise.all([
         target.call('Group.List', {}),
         isDue ? evacuationsOf(target) : last.evacuations,
       ]);
       if (isDue) evacuationsAt = now;
-      last = { lines: Groups, evacuations };
+      last = { lines: Groups, evacuations, fleet: Fleet };
       return last;
     } catch (failure) {
       if (!(failure instanceof Failure)) throw failure;

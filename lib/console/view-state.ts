@@ -60,7 +60,7 @@ export const viewProblem = (entry: AttentionEntry): Problem => ({
 });
 
 export const viewAttention = (entry: AttentionEntry): AttentionItem => {
-  const { Stack: stack, Group, Groups, Zone, Until } = entry;
+  const { Stack: stack, Groups, Group = Groups[0], Zone, Until } = entry;
   const qualified = (id: string) => (stack === undefined ? id : `${stack}/${id}`);
   return {
     ...viewProblem(entry),

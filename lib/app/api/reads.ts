@@ -14,6 +14,7 @@ import { readRollouts } from '../read-rollouts.js';
 import type { Runtime } from '../runtime.js';
 import { countsView, stateView } from '../state-views.js';
 import { sizedNow } from '../window/limits-in-force.js';
+import { fleetProblems } from './fleet-problems.js';
 import { freezeView } from './freeze-view.js';
 import { iso } from './iso.js';
 import { knownGroup } from './require-group.js';
@@ -54,7 +55,9 @@ export const list = async (runtime: Runtime, { ID }: Params<'Group.List'>): Prom
     runtime.signers === undefined
       ? named
       : await mapInFlight(READS_AT_ONCE, named, (group) => withSignatures(runtime, group));
+  const Fleet = ID === undefined ? await fleetProblems(runtime, all) : [];
   return {
+    ...(Fleet.length > 0 && { Fleet }),
     Groups: groups.map((group) =>
       lineOf(runtime, group, pluginUnobservedSince(group.status, now) ?? unobserved, failure, now),
     ),

@@ -134,12 +134,17 @@ async function reportOf(
     ...addressProblem(context, label, item),
   });
   try {
-    const { Groups } = await target.call('Group.List', {});
+    const { Groups, Fleet = [] } = await target.call('Group.List', {});
     const evacuations = await evacuationsOf(target);
     if (words.length === 0)
-      return { label, groups: Groups, items: attentionOf(Groups, evacuations).map(ofStack) };
+      return { label, groups: Groups, items: attentionOf(Groups, evacuations, Fleet).map(ofStack) };
     const groups = Groups.filter(({ ID }) => words.some((word) => isNamedBy(word, `${label}/${ID}`)));
-    return { label, groups, items: attentionOf(groups, evacuationsFor(groups, evacuations)).map(ofStack) };
+    const fleet = Fleet.filter((it) => groups.some(({ ID }) => it.Groups?.includes(ID) ?? true));
+    return {
+      label,
+      groups,
+      items: attentionOf(groups, evacuationsFor(groups, evacuations), fleet).map(ofStack),
+    };
   } catch (failure) {
     if (!(failure instanceof Failure)) throw failure;
     return { label, groups: [], items: [ofStack(unreachableItem(failure))], failure };

@@ -25,7 +25,7 @@ const timePhrase = (word: string, time: string | undefined): string =>
 export function entryText(entry: AttentionEntry, { stacks, paint, width }: Context): string {
   const { Stack, Level, Name, Group, Groups, Zone, Cause, Until, Diagnosis, Consequences } = entry;
   const isShared = Groups.length > 1;
-  const own = isShared ? `${Groups.length} groups` : (Group ?? Zone);
+  const own = isShared ? `${Groups.length} groups` : (Groups[0] ?? Zone);
   const subject = [stacks.length > 1 && Stack, own].filter(Boolean).join('/') || 'fleet';
   const level = Level === 'notice' ? '' : ` (${Level})`;
   const lines = [
@@ -34,7 +34,7 @@ export function entryText(entry: AttentionEntry, { stacks, paint, width }: Conte
           `${Diagnosis?.Resource === undefined ? '' : `${Diagnosis.Resource} in `}${firstOf(Groups, MOST_NAMED)}`,
         ]
       : []),
-    `${isShared ? `for example ${Group}: ` : ''}${operatorText(Cause)}`,
+    `${isShared && Group !== undefined ? `for example ${Group}: ` : ''}${operatorText(Cause)}`,
     ...(Consequences.length === 0 ? [] : [`as a result: ${Consequences.join(', ')}`]),
   ];
   return [

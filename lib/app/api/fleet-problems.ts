@@ -1,0 +1,11 @@
+import type { GroupSummary } from '../../ports/group-store.js';
+import type { FleetProblemView } from '../api-views.js';
+import type { Runtime } from '../runtime.js';
+
+type Finder = (runtime: Runtime, groups: readonly GroupSummary[]) => Promise<readonly FleetProblemView[]>;
+
+const FINDERS: readonly Finder[] = [];
+
+/** The problems that no single group's record holds. */
+export const fleetProblems: Finder = async (runtime, groups) =>
+  (await Promise.all(FINDERS.map((find) => find(runtime, groups)))).flat();
