@@ -24,5 +24,5 @@ if (missing.length > 0) {
   });
   await new DynamoDBClient({ region: REGION }).send(new CreateTableCommand(tableDefinition('contract')));
 }
-await import('../contract/dynamo-group-store.test.js');
+await import('../contract/dynamo-group-store.slow.test.js');
 await import('../contract/ec2-instance-provider.test.js');
