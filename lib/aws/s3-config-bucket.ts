@@ -1,4 +1,9 @@
-import { GetObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
+import {
+  GetObjectCommand,
+  ListObjectVersionsCommand,
+  PutObjectCommand,
+  type S3Client,
+} from '@aws-sdk/client-s3';
 import { RefusedError } from '../core/base/errors.js';
 import { NOT_UTF8, utf8Text } from '../core/text/utf8-text.js';
 import type { ConfigBucket } from '../ports/outbox.js';
@@ -32,6 +37,17 @@ export function s3ConfigBucket(options: {
       if (text === undefined) throw new RefusedError(`"${key}" is ${NOT_UTF8}`);
       return text;
     },
+    // S3 lists the newest version of a key first (S3 User Guide, "Listing objects in a versioning-enabled bucket"). Unlike
+    // HeadObject, the list also works for an object that the function may not read.
+    currentVersion: async (key) => {
+      try {
+        const list = new ListObjectVersionsCommand({ Bucket, Prefix: key, MaxKeys: 1 });
+        const { Versions = [] } = await client.send(list);
+        return Versions.find(({ Key, IsLatest }) => Key === key && IsLatest)?.VersionId;
+      } catch (error) {
+        throw asRefusal(error, 'list the versions of the file');
+      }
+    },
     write: async (key, text) => {
       const ContentType = 'application/json; charset=utf-8';
       await client.send(new PutObjectCommand({ Bucket, Key: key, Body: text, ContentType }));
@@ -44,9 +60,18 @@ const found = async (client: S3Client, input: { Bucket: string; Key: string; Ver
     return await client.send(new GetObjectCommand(input));
   } catch (error) {
     if (error instanceof Error && ABSENT.has(error.name)) return undefined;
-    throw error;
+    throw asRefusal(error, 'read the file');
   }
 };
+
+/** No retry helps against a denial, an archived object, or a key that only the uploader has. */
+const UNREADABLE =
+  /^(AccessDenied|InvalidObjectState|InvalidRequest|KMS\.(Disabled|NotFound|KMSInvalidState))/;
+
+const asRefusal = (error: unknown, action: string): unknown =>
+  error instanceof Error && UNREADABLE.test(error.name)
+    ? new RefusedError(`Holdfast cannot ${action}: ${error.name}: ${error.message}`, { cause: error })
+    : error;
 
 const tooLarge = (key: string, bytes: number) =>
   new RefusedError(`"${key}" has ${bytes} bytes; a config file may have ${LARGEST_BYTES}: split it`);

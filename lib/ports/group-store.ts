@@ -14,6 +14,7 @@ import type { OriginName } from '../core/revision/origin.js';
 import type { Rollout } from '../core/rollout.js';
 import type { StoredProfile } from '../core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../core/spec/group-spec.js';
+import type { OpenUpload } from '../core/state/open-upload.js';
 import type { LaunchRequest } from './instance-provider.js';
 
 /** A command's change. A new revision requires the number of the revision that it replaces. */
@@ -51,6 +52,8 @@ export type GroupSummary = Pick<
   | 'fleetFreeze'
   | 'lease'
 > & { readonly openOrders: number };
+
+export const MAX_OPEN_UPLOADS = 100;
 
 export interface FleetRecord {
   readonly freeze?: Freeze;
@@ -220,6 +223,13 @@ export interface GroupStore {
       readonly now: Instant;
     },
   ): Promise<readonly GroupEvent[]>;
+
+  /** The open uploads of one file, or of all files with proposals last; at most `MAX_OPEN_UPLOADS`. Strongly consistent. */
+  openUploads(key?: string): Promise<readonly OpenUpload[]>;
+  /** Replaces the record of the same file and version. */
+  putOpenUpload(upload: OpenUpload): Promise<void>;
+  /** Succeeds even if the version has no record. */
+  dropOpenUpload(upload: OpenUpload): Promise<void>;
 
   /** The commits that are being written, or were interrupted. */
   openCommits(): Promise<readonly OpenCommit[]>;

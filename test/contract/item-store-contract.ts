@@ -26,6 +26,29 @@ export function itemStoreContract(name: string, makeWorld: () => Promise<StoreWo
       return record;
     };
 
+    describe('open uploads', () => {
+      const open = (key: string, version = 'v1') => ({ key, version, since: NEW_YEAR, attempts: 1 });
+
+      test('it keeps one record for each version of a file, whatever the length of its key', async () => {
+        const key = `groups/${randomUUID()}`.padEnd(1023, 'x');
+        const [first, second, other] = [open(key), open(key, 'v2'), open(`${key}x`)];
+        for (const it of [first, second, other, { ...second, attempts: 2 }]) await store.putOpenUpload(it);
+        expect(await store.openUploads(key)).toHaveLength(2);
+        await store.dropOpenUpload(first);
+        expect(await store.openUploads(key)).toEqual([{ ...second, attempts: 2 }]);
+        for (const it of [first, second, other]) await store.dropOpenUpload(it);
+        expect(await store.openUploads()).toEqual([]);
+      });
+
+      test('it returns at most 100, and proposals displace no other file', async () => {
+        const all = [...Array.from({ length: 100 }, (_, at) => open(`proposed/${at}`)), open('groups/z')];
+        for (const it of all) await store.putOpenUpload(it);
+        const listed = await store.openUploads();
+        expect([listed.length, listed[0]?.key]).toEqual([100, 'groups/z']);
+        for (const it of all) await store.dropOpenUpload(it);
+      });
+    });
+
     describe('open commits', () => {
       test('it keeps each open commit until it is removed, independently of the others', async () => {
         const open = (id: string): OpenCommit => ({

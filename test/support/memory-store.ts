@@ -12,6 +12,7 @@ import type { InstanceRecord } from '../../lib/core/member/instance.js';
 import type { Rollout } from '../../lib/core/rollout.js';
 import type { StoredProfile } from '../../lib/core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../../lib/core/spec/group-spec.js';
+import type { OpenUpload } from '../../lib/core/state/open-upload.js';
 import { frozenCopy } from '../../lib/local/frozen-copy.js';
 import { hooked, type StoreHook } from '../../lib/local/hooked-store.js';
 import type {
@@ -21,6 +22,7 @@ import type {
   Guard,
   OpenCommit,
 } from '../../lib/ports/group-store.js';
+import { MAX_OPEN_UPLOADS } from '../../lib/ports/group-store.js';
 import type { LaunchRequest } from '../../lib/ports/instance-provider.js';
 
 /** How long an event can be read. */
@@ -46,6 +48,7 @@ export interface MemoryTable {
   readonly rollouts: Map<GroupId, Map<number, Versioned<Rollout>>>;
   readonly profiles: Map<string, Versioned<StoredProfile>>;
   readonly events: Map<string, Map<string, Versioned<GroupEvent>>>;
+  readonly openUploads: Map<string, OpenUpload>;
   readonly openCommits: Map<string, Versioned<OpenCommit>>;
   /** The last place that was taken, by name and pace. */
   readonly lines: Map<string, number>;
@@ -62,6 +65,7 @@ export const memoryTable = (): MemoryTable => ({
   rollouts: new Map(),
   profiles: new Map(),
   events: new Map(),
+  openUploads: new Map(),
   openCommits: new Map(),
   lines: new Map(),
   fleet: undefined,
@@ -273,6 +277,15 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
       const chosen = after === undefined ? all.slice(Math.max(0, all.length - limit)) : all.slice(0, limit);
       return chosen.map((stored) => understood(stored, 'an event').value);
     },
+
+    openUploads: async (key) =>
+      [...table.openUploads.values()]
+        .filter((upload) => key === undefined || upload.key === key)
+        .sort((a, b) => a.key.localeCompare(b.key))
+        .slice(0, MAX_OPEN_UPLOADS),
+    putOpenUpload: async (upload) =>
+      void table.openUploads.set(`${upload.version} ${upload.key}`, frozenCopy(upload)),
+    dropOpenUpload: async ({ key, version }) => void table.openUploads.delete(`${version} ${key}`),
 
     openCommits: async () =>
       [...table.openCommits.values()].map((stored) => understood(stored, 'the open commits').value),

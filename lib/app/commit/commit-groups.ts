@@ -15,12 +15,12 @@ import { groupIssues, jointIssues } from './check-proposals.js';
 import { answersWith, changeOf, entryOf } from './commit-change.js';
 import { type CommitRequest, requestFor } from './commit-request.js';
 import { isOpen, openCommit } from './open-commit.js';
-import type { Origin } from './origin.js';
 import { proposeAll } from './propose-all.js';
 import { type Proposal, proposeCommit } from './propose-commit.js';
 import { requireConfirmed } from './require-confirmed.js';
 import { newestSignature, requireSigned } from './require-signed.js';
 import { admissionText } from './signed-record.js';
+import { isApplied, isStale } from './upload-order.js';
 import { warnUnmanaged } from './warn-unmanaged.js';
 import { writeAll } from './write-all.js';
 
@@ -74,30 +74,10 @@ const alreadyCommitted = (groups: number, all: number): readonly Issue[] =>
 
 /** Whether this request was already applied, or a newer upload was. */
 const isRepeat = (record: GroupRecord | undefined, request: CommitRequest): boolean =>
-  answerTo(record, request.requestId) !== undefined || isStale(record, request.origin);
+  answerTo(record, request.requestId) !== undefined || isApplied(record, request.origin);
 
 export const answerTo = (record: GroupRecord | undefined, requestId: string | undefined): Json | undefined =>
   requestId === undefined ? undefined : record?.answers.find((kept) => kept.requestId === requestId)?.answer;
-
-/** Whether the upload is no newer than the last one. S3 sequencers of one key compare as hex, padded on the right. */
-const isStale = (record: GroupRecord | undefined, origin: Origin): boolean => {
-  const age = record?.upload === undefined ? undefined : compareUploadOrder(record.upload, origin);
-  return age === 'older' || age === 'same';
-};
-
-/** Compares an upload with the last one that the group recorded; `undefined` when they are different files. */
-export const compareUploadOrder = (
-  last: Omit<NonNullable<GroupRecord['upload']>, 'allocation'>,
-  { upload }: Origin,
-): 'older' | 'same' | 'newer' | undefined => {
-  if (upload === undefined || upload.key !== last.key) return undefined;
-  const before = upload.bySignature ? last.signature : last.sequencer;
-  if (before === undefined) return 'newer';
-  const width = Math.max(before.length, upload.sequencer.length);
-  const [ours, theirs] = [upload.sequencer.padEnd(width, '0'), before.padEnd(width, '0')];
-  if (ours === theirs) return 'same';
-  return ours < theirs ? 'older' : 'newer';
-};
 
 const committedOf = (proposal: Proposal): Committed => ({
   ID: proposal.parsed.spec.id,
@@ -128,7 +108,7 @@ export const commitOne = async (
       await wakeGroup(runtime, id);
       return before as unknown as Committed;
     }
-    if (isStale(proposal.record, request.origin))
+    if (await isStale(runtime, proposal.record, request.origin))
       return { ...committedOf(proposal), Plan: 'Noop', Changed: false };
     if (!holdsFor(request.basis, proposal.record)) throw new StaleBasisError(id);
     const issues = [...groupIssues(runtime, request, proposal)];

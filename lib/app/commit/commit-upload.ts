@@ -1,179 +1,143 @@
-import { HoldfastError, InvalidInputError, RefusedError } from '../../core/base/errors.js';
+import { contentHash } from '../../core/base/content-hash.js';
+import { RefusedError } from '../../core/base/errors.js';
 import { groupId } from '../../core/base/ids.js';
-import { mapInFlight } from '../../core/base/in-flight.js';
-import { type Issue, issueText } from '../../core/base/issue.js';
 import { GROUPS_PREFIX, PROPOSED_PREFIX, RESULTS_PREFIX } from '../../core/deployment.js';
 import { type EventName, groupEvent } from '../../core/group/group-event.js';
-import type { DocumentReader, ParsedSpec } from '../../ports/spec-parser.js';
-import type { Committed } from '../api-types.js';
+import type { OpenUpload } from '../../core/state/open-upload.js';
+import { jsonBytes, shortened } from '../../core/text/shorten.js';
+import type { DocumentReader } from '../../ports/spec-parser.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
-import { commitGroups, compareUploadOrder } from './commit-groups.js';
-import type { Origin } from './origin.js';
-import { signaturesBeside, signedView, type Upload, uploadedFile } from './signed-upload.js';
+import { commitFile, type FileResult } from './commit-file.js';
+import { type Upload, uploadedFile } from './signed-upload.js';
 
-export type UploadOutcome = 'committed' | 'proposed' | 'waiting' | 'refused' | 'noted' | 'ignored';
-
-/** Errors that a retry cannot fix. */
-const REFUSALS: ReadonlySet<string> = new Set(['Refused', 'NotAllowed', 'NotSigned']);
+export type UploadOutcome = FileResult['outcome'] | 'noted' | 'ignored';
 
 /** Events about a file, rather than a group, are stored under this ID. */
 const FILES = groupId('config-files');
 
+/** Lambda retries a failed invocation this often (`lib/infra/functions/config-uploaded.ts`). */
+const UPLOAD_RETRIES = 2;
+
+/** S3's ID for a version that was written while versioning was suspended. */
+const UNVERSIONED = 'null';
+
+/** Every `Group.List` reads the open uploads, so their texts are cut. `results/` has all of them. */
+const MAX_RECORD_BYTES = 4000;
+
 /**
- * Commits every group of an uploaded file (under `proposed/`, only plans it) and writes the outcome under `results/`. A refused
- * file changes nothing. A deleted file is reported and destroys nothing. A file in a team's folder has only that team's
- * permissions. Where signatures are required, a file waits until it has enough.
+ * Handles an event of the config bucket, and reports the outcome of the file's current version under `results/`, as an event and in
+ * `status`. The upload is on record before it is read, so even a function that is killed leaves an entry. A deleted file destroys
+ * nothing. A file in a team's folder has only that team's permissions.
  */
 export const commitUpload = async (
   unscoped: Runtime,
   given: Upload,
   read: DocumentReader,
 ): Promise<UploadOutcome> => {
-  const upload = uploadedFile(unscoped, given);
-  const team = unscoped.teams?.find(({ folder }) => folder !== undefined && isIn(folder, upload.key));
-  const by = { kind: 'upload', name: upload.key } as const;
+  const file = uploadedFile(unscoped, given);
+  const team = unscoped.teams?.find(({ folder }) => folder !== undefined && isIn(folder, file.key));
+  const by = { kind: 'upload', name: file.key } as const;
   const runtime: Runtime = { ...unscoped, by, ...(team === undefined ? {} : { team }) };
-  if (!/\.(json|ya?ml)$/i.test(upload.key)) return 'ignored';
-  if (upload.kind === 'deleted') {
+  if (!/\.(json|ya?ml)$/i.test(file.key)) return 'ignored';
+  if (file.kind === 'deleted') {
+    await dropOutdated(runtime, file);
     await publishFileEvent(
       runtime,
       'upload.deleted',
-      upload,
+      file,
       'the file was deleted; its groups stay as they are',
     );
     return 'noted';
   }
-  const text = await readOrRefusal(runtime, upload);
-  if (text === undefined) return 'ignored';
-  if (typeof text === 'string') await runtime.audit?.keep('uploads', { ...upload, text });
-  if (text instanceof RefusedError) return refuse(runtime, upload, [{ path: '', message: text.message }]);
-  const pretend = upload.key.startsWith(PROPOSED_PREFIX);
-  const { origin: signed, lack, misused } = await signaturesBeside(runtime, upload.key, text);
-  if (lack !== undefined && !pretend)
-    return misused
-      ? refuse(runtime, upload, [{ path: '', message: lack }])
-      : wait(runtime, upload, text, lack);
-  const parsed = read(text, upload.key);
-  if (!parsed.ok) return refuse(runtime, upload, parsed.issues);
-  const origin: Origin = { name: `s3:${upload.key}`, upload, ...signed };
-  if (await isSuperseded(runtime, parsed.value, origin)) return 'ignored';
+  const upload = file.versionId === undefined ? await withVersion(runtime, file) : file;
+  const open = await beginAttempt(runtime, upload);
   try {
-    const committed = await commitGroups(runtime, {
-      specs: parsed.value,
-      pretend,
-      confirm: false,
-      origin,
-      basis: 'document',
-    });
-    if (!pretend && (await isDuplicate(runtime, committed, origin))) return 'ignored';
-    await writeResult(runtime, upload, {
-      outcome: pretend ? 'proposed' : 'committed',
-      ...signedView(signed.admission),
-      groups: committed.map(resultOf),
-    });
-    await publishFileEvent(
-      runtime,
-      pretend ? 'upload.proposed' : 'upload.committed',
-      upload,
-      plansOf(committed),
-    );
-    return pretend ? 'proposed' : 'committed';
+    const isCurrent = (await currentVersion(runtime, upload)) === open.version;
+    return await report(runtime, upload, open, await commitFile(runtime, upload, read, isCurrent));
   } catch (error) {
-    if (error instanceof InvalidInputError) return refuse(runtime, upload, error.issues);
-    if (!(error instanceof HoldfastError) || !REFUSALS.has(error.name)) throw error;
-    return refuse(runtime, upload, [{ path: '', message: error.message }]);
+    await reportFailure(runtime, upload, open, String(error)).catch((second: unknown) =>
+      runtime.log.warn('the failure of an upload was not recorded', { error: String(second) }),
+    );
+    throw error;
   }
 };
 
 const isIn = (folder: string, key: string): boolean =>
   [GROUPS_PREFIX, PROPOSED_PREFIX].some((prefix) => key.startsWith(`${prefix}${folder}/`));
 
-/** An oversized file is refused like an invalid one, so that its uploader gets a result. */
-const readOrRefusal = async (
-  { bucket }: Runtime,
-  { key, versionId }: Upload,
-): Promise<string | RefusedError | undefined> => {
-  try {
-    return await bucket.read(key, versionId);
-  } catch (error) {
-    if (error instanceof RefusedError) return error;
-    throw error;
-  }
-};
-
-/** Whether a newer version of the file is already committed. Its result must not be overwritten. */
-const isSuperseded = async (
-  runtime: Runtime,
-  parsed: readonly ParsedSpec[],
-  origin: Origin,
-): Promise<boolean> => {
-  const overtaken = await mapInFlight(READS_AT_ONCE, parsed, async ({ spec }) => {
-    const last = (await runtime.store.read(spec.id))?.upload;
-    return last !== undefined && compareUploadOrder(last, origin) === 'older';
+/** A permissions boundary from before 0.6.0 may deny the call. The event is then trusted, and sequencers alone order the commits. */
+const currentVersion = ({ bucket }: Runtime, { key, kind, versionId = UNVERSIONED }: Upload) =>
+  bucket.currentVersion(key).catch((error: unknown) => {
+    if (!(error instanceof RefusedError)) throw error;
+    return kind === 'deleted' ? undefined : versionId;
   });
-  return overtaken.includes(true);
+
+/** The event of a signature file names no version of the signed file. */
+const withVersion = async (runtime: Runtime, upload: Upload): Promise<Upload> => {
+  const versionId = await currentVersion(runtime, upload);
+  return versionId === UNVERSIONED ? upload : { ...upload, versionId };
 };
 
-const READS_AT_ONCE = 25;
-
-/** A file and its signatures each trigger an event. Whether the other event already committed them, so that its result must stay. */
-const isDuplicate = async (
-  runtime: Runtime,
-  committed: readonly Committed[],
-  origin: Origin,
-): Promise<boolean> => {
-  if (origin.admission === undefined || committed.some(({ Changed }) => Changed)) return false;
-  const ours = await mapInFlight(READS_AT_ONCE, committed, async ({ ID }) => {
-    const last = (await runtime.store.read(groupId(ID)))?.upload;
-    return last !== undefined && compareUploadOrder(last, origin) === 'same';
-  });
-  return !ours.includes(true);
+const beginAttempt = async (
+  { store, clock }: Runtime,
+  { key, versionId: version = UNVERSIONED }: Upload,
+): Promise<OpenUpload> => {
+  const earlier = (await store.openUploads(key)).find((it) => it.version === version);
+  const open = { key, version, since: clock.now(), ...earlier, attempts: (earlier?.attempts ?? 0) + 1 };
+  await store.putOpenUpload(open);
+  return open;
 };
 
-/** Reports that the file lacks signatures. This raises no alarm: signers may need days. */
-const wait = async (
+/** Deletes the records of all versions but the current one. The table is read before the bucket, so a newer version keeps its record. */
+const dropOutdated = async (runtime: Runtime, upload: Upload) => {
+  const records = await runtime.store.openUploads(upload.key);
+  const current = await currentVersion(runtime, upload);
+  for (const it of records) if (it.version !== current) await runtime.store.dropOpenUpload(it);
+  return { current, hadError: records.some(({ error }) => error !== undefined) };
+};
+
+const recordError = ({ store }: Runtime, open: OpenUpload): Promise<void> =>
+  store.putOpenUpload(
+    shortened(open, MAX_RECORD_BYTES, { texts: new Set(['why', 'groups']), sizeOf: jsonBytes }),
+  );
+
+const report = async (
   runtime: Runtime,
   upload: Upload,
-  text: string,
-  lack: string,
-): Promise<'waiting' | 'ignored'> => {
-  // Ignore the late event of an older version, which was checked against the signatures of a newer one.
-  if (upload.versionId !== undefined && (await runtime.bucket.read(upload.key)) !== text) return 'ignored';
-  await writeResult(runtime, upload, { outcome: 'waiting', waitsFor: lack });
-  await publishFileEvent(runtime, 'upload.waiting', upload, lack);
-  return 'waiting';
+  open: OpenUpload,
+  result: FileResult | undefined,
+): Promise<UploadOutcome> => {
+  const isRefused = result?.outcome === 'refused';
+  if (isRefused)
+    await recordError(runtime, {
+      ...open,
+      groups: result.groups,
+      error: { kind: 'refused', why: result.summary },
+    });
+  const { current, hadError } = await dropOutdated(runtime, upload);
+  const counts = result !== undefined && current === open.version && (hadError || !result.isDuplicate);
+  if (counts) {
+    await writeResult(runtime, upload, { outcome: result.outcome, ...result.details });
+    await publishFileEvent(runtime, `upload.${result.outcome}`, upload, result.summary);
+    if (isRefused)
+      runtime.metrics.publish([{ name: 'UploadsRefused', value: 1, unit: 'Count' }], runtime.clock.now());
+  }
+  if (!isRefused) await runtime.store.dropOpenUpload(open);
+  return counts ? result.outcome : 'ignored';
 };
 
-/** Summarizes the plans within EventBridge's size limit; `results/` has all of them. */
-const plansOf = (committed: readonly Committed[]): string => {
-  const listed = committed.slice(0, MAX_PLANS_LISTED).map(planOf).join('; ');
-  const more = committed.length - MAX_PLANS_LISTED;
-  return more > 0 ? `${listed}; and ${more} more groups` : listed;
-};
-
-const MAX_PLANS_LISTED = 20;
-
-const planOf = (committed: Committed): string => `${committed.ID}: ${committed.Plan.replaceAll('\n', ', ')}`;
-
-const resultOf = ({ ID, Plan, Changed, Warnings }: Committed) => ({
-  id: ID,
-  plan: Plan,
-  changed: Changed,
-  warnings: Warnings,
-});
-
-const refuse = async (runtime: Runtime, upload: Upload, issues: readonly Issue[]): Promise<'refused'> => {
-  await writeResult(runtime, upload, { outcome: 'refused', issues: issues.map(issueText) });
-  const first = issues[0] ? issueText(issues[0]) : 'refused';
-  await publishFileEvent(
-    runtime,
-    'upload.refused',
-    upload,
-    issues.length > 1 ? `${first} (and ${issues.length - 1} more)` : first,
-  );
-  runtime.metrics.publish([{ name: 'UploadsRefused', value: 1, unit: 'Count' }], runtime.clock.now());
-  return 'refused';
+/** `results/` gets only a final outcome, because pipelines wait for that file. */
+const reportFailure = async (
+  runtime: Runtime,
+  upload: Upload,
+  open: OpenUpload,
+  why: string,
+): Promise<void> => {
+  await recordError(runtime, { ...open, error: { kind: 'failed', why } });
+  const { current } = await dropOutdated(runtime, upload);
+  if (current === open.version && open.attempts > UPLOAD_RETRIES)
+    await writeResult(runtime, upload, { outcome: 'failed', issues: [why] });
 };
 
 const writeResult = async (
@@ -196,8 +160,10 @@ const publishFileEvent = async (
   upload: Upload,
   reason: string,
 ): Promise<void> => {
+  // A sort key has at most 1,024 bytes, and so has an S3 key.
+  const file = Buffer.byteLength(upload.key) > 900 ? contentHash(upload.key) : upload.key;
   const event = groupEvent(runtime.clock.now(), name, FILES, `${upload.key}: ${reason}`, {
-    what: `${upload.key}#${upload.sequencer}`,
+    what: `${file}#${upload.sequencer}`,
   });
   await publishEvents(runtime, [event]);
 };

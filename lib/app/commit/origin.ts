@@ -9,6 +9,7 @@ export interface Origin {
   readonly upload?: {
     readonly key: string;
     readonly sequencer: string;
+    readonly versionId?: string;
     /** The sequencer belongs to the signature file. S3 sequencers are comparable only within one key. */
     readonly bySignature?: true;
   };

@@ -35,7 +35,8 @@ export const signaturesBeside = async (
   const { signers, bucket, clock } = runtime;
   if (signers === undefined) return { origin: {}, misused: false };
   const armored = await bucket.read(`${key}${SIGNATURES}`).catch((error: unknown) => {
-    if (error instanceof RefusedError) return '';
+    // An oversized or binary file holds no signature. A file that S3 denies must be reported.
+    if (error instanceof RefusedError && error.cause === undefined) return '';
     throw error;
   });
   const { misused, ...examined } = signers.examine(text, armored === undefined ? [] : [armored], clock.now());

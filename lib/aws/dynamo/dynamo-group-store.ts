@@ -11,6 +11,7 @@ import { dynamoOpenCommits } from './dynamo-open-commits.js';
 import { dynamoProfiles } from './dynamo-profiles.js';
 import { dynamoRollouts } from './dynamo-rollouts.js';
 import { dynamoTable } from './dynamo-table.js';
+import { dynamoUploads } from './dynamo-uploads.js';
 
 export interface DynamoGroupStoreOptions {
   /** The client must have `removeUndefinedValues`; see `documentClient`. */
@@ -33,6 +34,7 @@ export function dynamoGroupStore(options: DynamoGroupStoreOptions): GroupStore {
     ...dynamoProfiles(table),
     ...dynamoEvents(table, writeId),
     ...dynamoOpenCommits(table),
+    ...dynamoUploads(table),
     ...dynamoLines(table),
   };
 }

@@ -57,6 +57,16 @@ export class ConfigUploaded extends Construct {
           resources: [bucket.bucketArn],
         }),
         new PolicyStatement({
+          sid: 'CurrentVersion',
+          actions: ['s3:ListBucketVersions'],
+          resources: [bucket.bucketArn],
+        }),
+        new PolicyStatement({
+          sid: 'CloseUploads',
+          actions: ['dynamodb:DeleteItem'],
+          resources: [foundation.table.table.tableArn],
+        }),
+        new PolicyStatement({
           sid: 'WriteResults',
           actions: ['s3:PutObject'],
           resources: [objects(RESULTS_PREFIX)],

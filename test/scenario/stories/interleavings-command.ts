@@ -1,5 +1,4 @@
-import { describe, expect, it } from 'vitest';
-import { compareUploadOrder } from '../../../lib/app/commit/commit-groups.js';
+import { describe, expect } from 'vitest';
 import type { FunctionName } from '../../../lib/core/deployment.js';
 import { scenario } from '../../support/scenario.js';
 import { became, begun, ID, QUICK, web } from '../../support/scenario-rollouts.js';
@@ -161,18 +160,4 @@ export const commandInterleavings = () =>
       },
       QUICK,
     );
-
-    it('it compares sequencers of a file as if the shorter were padded on the right', () => {
-      const beside = (sequencer: string, last: string) =>
-        compareUploadOrder({ key: 'a', sequencer: last }, { name: 's3:a', upload: { key: 'a', sequencer } });
-      expect(beside('0055AED6DCD90281E6', '0055AED6DCD90281E5')).toBe('newer');
-      expect(beside('0055AED6DCD90281E5FF', '0055AED6DCD90281E6')).toBe('older');
-      expect(beside('0055AED6DCD90281E500', '0055AED6DCD90281E5')).toBe('same');
-      expect(
-        compareUploadOrder(
-          { key: 'b', sequencer: 'FF' },
-          { name: 's3:a', upload: { key: 'a', sequencer: '00' } },
-        ),
-      ).toBe(undefined);
-    });
   });

@@ -1,0 +1,115 @@
+import { HoldfastError, InvalidInputError } from '../../core/base/errors.js';
+import { mapInFlight } from '../../core/base/in-flight.js';
+import { issueText } from '../../core/base/issue.js';
+import { PROPOSED_PREFIX } from '../../core/deployment.js';
+import type { DocumentReader, ParsedSpec } from '../../ports/spec-parser.js';
+import type { Committed } from '../api-types.js';
+import type { Runtime } from '../runtime.js';
+import { commitGroups } from './commit-groups.js';
+import type { Origin } from './origin.js';
+import { signaturesBeside, signedView, type Upload } from './signed-upload.js';
+import { uploadOrder } from './upload-order.js';
+
+/** The outcome of one version of an uploaded file. */
+export interface FileResult {
+  /** `waiting`: the file lacks signatures. That raises no alarm, since signers may need days. */
+  readonly outcome: 'committed' | 'proposed' | 'waiting' | 'refused';
+  /** One line for the event and for `status`. */
+  readonly summary: string;
+  /** The other keys of the file under `results/`. */
+  readonly details: Readonly<Record<string, unknown>>;
+  /** The groups of a refused file, if it could be parsed. */
+  readonly groups?: readonly string[];
+  /** A file and its signatures each trigger an event, and the other event has already committed them. */
+  readonly isDuplicate?: boolean;
+}
+
+/** Errors that a retry cannot fix. */
+const REFUSALS: ReadonlySet<string> = new Set(['Refused', 'NotAllowed', 'NotSigned']);
+
+const READS_AT_ONCE = 25;
+
+/**
+ * Reads one version of a file and commits its groups; under `proposed/`, it only plans them. A refused file changes nothing.
+ * @returns `undefined` if the version is deleted or superseded.
+ */
+export const commitFile = async (
+  runtime: Runtime,
+  upload: Upload,
+  read: DocumentReader,
+  isCurrent: boolean,
+): Promise<FileResult | undefined> => {
+  let groups: readonly string[] | undefined;
+  try {
+    const text = await runtime.bucket.read(upload.key, upload.versionId);
+    if (text === undefined) return undefined;
+    await runtime.audit?.keep('uploads', { ...upload, text });
+    const { origin: signed, lack, misused } = await signaturesBeside(runtime, upload.key, text);
+    if (lack !== undefined && !isProposal(upload))
+      return misused ? refusal([lack]) : { outcome: 'waiting', summary: lack, details: { waitsFor: lack } };
+    const parsed = read(text, upload.key);
+    if (!parsed.ok) return refusal(parsed.issues.map(issueText));
+    groups = parsed.value.map(({ spec }) => spec.id);
+    const origin: Origin = { name: `s3:${upload.key}`, upload, ...signed };
+    const orders = await ordersOf(runtime, parsed.value, origin);
+    // The retry of an interrupted commit continues even if the file has changed since, or it would stay half written.
+    if (orders.includes('older') || !(isCurrent || orders.includes('same'))) return undefined;
+    return await commitSpecs(runtime, parsed.value, origin, isProposal(upload));
+  } catch (error) {
+    if (error instanceof InvalidInputError) return refusal(error.issues.map(issueText), groups);
+    if (error instanceof HoldfastError && REFUSALS.has(error.name)) return refusal([error.message], groups);
+    throw error;
+  }
+};
+
+const isProposal = ({ key }: Upload): boolean => key.startsWith(PROPOSED_PREFIX);
+
+const ordersOf = ({ store }: Runtime, specs: readonly ParsedSpec[], origin: Origin) =>
+  mapInFlight(READS_AT_ONCE, specs, async ({ spec }) => uploadOrder(await store.read(spec.id), origin));
+
+const commitSpecs = async (
+  runtime: Runtime,
+  specs: readonly ParsedSpec[],
+  origin: Origin,
+  pretend: boolean,
+): Promise<FileResult> => {
+  const committed = await commitGroups(runtime, {
+    specs,
+    pretend,
+    confirm: false,
+    origin,
+    basis: 'document',
+  });
+  const mayBeDuplicate = !pretend && origin.admission !== undefined && !committed.some((it) => it.Changed);
+  return {
+    outcome: pretend ? 'proposed' : 'committed',
+    summary: plansOf(committed),
+    details: { ...signedView(origin.admission), groups: committed.map(resultOf) },
+    isDuplicate: mayBeDuplicate && !(await ordersOf(runtime, specs, origin)).includes('same'),
+  };
+};
+
+const refusal = (issues: readonly string[], groups?: readonly string[]): FileResult => ({
+  outcome: 'refused',
+  summary: `${issues[0] ?? 'refused'}${issues.length > 1 ? ` (and ${issues.length - 1} more)` : ''}`,
+  details: { issues },
+  groups,
+});
+
+/** Summarizes the plans within EventBridge's size limit; `results/` has all of them. */
+const plansOf = (committed: readonly Committed[]): string => {
+  const listed = committed.slice(0, MAX_PLANS_LISTED).map(planOf).join('; ');
+  const more = committed.length - MAX_PLANS_LISTED;
+  return more > 0 ? `${listed}; and ${more} more groups` : listed;
+};
+
+const MAX_PLANS_LISTED = 20;
+
+const planOf = (committed: Committed): string => `${committed.ID}: ${committed.Plan.replaceAll('\n', ', ')}`;
+
+const resultOf = ({ ID, Plan, Changed, Warnings }: Committed) => ({
+  id: ID,
+  plan: Plan,
+  changed: Changed,
+  warnings: Warnings,
+});

@@ -1,0 +1,43 @@
+import { contentHash } from '../../core/base/content-hash.js';
+import { PROPOSED_PREFIX, TABLE_KEYS } from '../../core/deployment.js';
+import type { OpenUpload } from '../../core/state/open-upload.js';
+import { type GroupStore, MAX_OPEN_UPLOADS } from '../../ports/group-store.js';
+import type { Key } from './dynamo-keys.js';
+import type { DynamoTable } from './dynamo-table.js';
+import { understoodOrAbsent } from './schema-version-condition.js';
+
+const PARTITION = 'UPLOADS';
+
+/** An S3 key can be longer than a sort key may be, so it is hashed. Proposals sort last. */
+const prefixOf = (key: string | undefined): string =>
+  key === undefined ? 'UPLOAD#' : `UPLOAD#${Number(key.startsWith(PROPOSED_PREFIX))}#${contentHash(key)}#`;
+
+const keyOf = ({ key, version }: OpenUpload): Key => ({
+  pk: PARTITION,
+  sk: `${prefixOf(key)}${contentHash(version)}`,
+});
+
+/** Each version of a file has its own item, so the late event of one version cannot overwrite the error of another. */
+export function dynamoUploads(
+  table: DynamoTable,
+): Pick<GroupStore, 'openUploads' | 'putOpenUpload' | 'dropOpenUpload'> {
+  return {
+    openUploads: async (key) => {
+      const found: OpenUpload[] = [];
+      const query = {
+        KeyConditionExpression: '#pk = :pk AND begins_with(#sk, :prefix)',
+        ExpressionAttributeNames: { '#pk': TABLE_KEYS.partition, '#sk': TABLE_KEYS.sort },
+        ExpressionAttributeValues: { ':pk': PARTITION, ':prefix': prefixOf(key) },
+        ConsistentRead: true,
+        Limit: MAX_OPEN_UPLOADS,
+      };
+      for await (const page of table.query(query, 'an upload', 'skip')) {
+        found.push(...page.map(({ upload }) => upload as OpenUpload));
+        if (found.length >= MAX_OPEN_UPLOADS) break;
+      }
+      return found.slice(0, MAX_OPEN_UPLOADS);
+    },
+    putOpenUpload: (upload) => table.put(keyOf(upload), { upload }),
+    dropOpenUpload: (upload) => table.delete(keyOf(upload), understoodOrAbsent(table.schemaVersion)),
+  };
+}

@@ -1,0 +1,24 @@
+import type { Instant } from '../base/ids.js';
+
+/** A version of an uploaded file that was refused, has failed, or is still being processed. */
+export interface OpenUpload {
+  readonly key: string;
+  readonly version: string;
+  /** When the first attempt began. */
+  readonly since: Instant;
+  readonly attempts: number;
+  /** Absent until an attempt has ended. A function that is killed stores none. */
+  readonly error?: { readonly kind: 'refused' | 'failed'; readonly why: string };
+  /** The groups that the file declares, if it could be parsed. */
+  readonly groups?: readonly string[];
+}
+
+/** `config-uploaded` has timed out by then. */
+const UNFINISHED_MS = 2 * 60_000;
+
+/** Returns the error that `status` shows, or `undefined` while the first attempt may still run. */
+export const uploadError = ({ error, since }: OpenUpload, now: Instant): OpenUpload['error'] =>
+  error ??
+  (now - since < UNFINISHED_MS
+    ? undefined
+    : { kind: 'failed', why: 'the function config-uploaded ended without a result' });
