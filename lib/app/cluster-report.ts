@@ -36,6 +36,8 @@ export interface SurvivorView {
   readonly Position?: string;
   /** The member has the newest data of the voters that answered. */
   readonly Recommended?: true;
+  /** The member waits with old data. The text names what a recovery from it loses. */
+  readonly Loses?: string;
   /** Why `Flavor.Recover` would refuse the member. */
   readonly Refused?: string;
   /** The member did not answer. */

@@ -3,6 +3,7 @@ import type { JsonObject } from '../core/base/json.js';
 import { bootText } from '../core/spec/boot-text.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import { userDataOf } from '../core/spec/user-data.js';
+import { isStalePlace } from '../core/volumes/newest-data.js';
 import type { VolumeRecord } from '../core/volumes/volume.js';
 import type { Disk } from '../ports/flavor.js';
 import { flavorContext } from './health/ask-flavor.js';
@@ -34,7 +35,7 @@ const warmInit = ({ flavors }: Pick<Runtime, 'flavors'>, { spec }: Revision, ini
     ? flavors.untilReady(bootText(init || userDataOf(spec.instance.properties)))
     : init;
 
-/** A revision's launch request for one pet, or for all cattle; `warm` renders it for the warm pool, and `instanceType` selects its image. Deterministic. */
+/** A revision's launch request for one pet, or for all cattle; `warm` renders it for the warm pool, and `instanceType` selects its image. `declared` says which pets count. Deterministic. */
 export const renderLaunch = (
   runtime: Runtime,
   revision: Revision,
@@ -42,6 +43,7 @@ export const renderLaunch = (
   volumes: readonly VolumeRecord[] = [],
   warm = false,
   instanceType?: string,
+  declared = revision,
 ): JsonObject => {
   const { spec } = revision;
   const flavor = runtime.flavors.find(spec.flavor.plugin);
@@ -50,7 +52,11 @@ export const renderLaunch = (
     ...(slot === undefined ? {} : { slot }),
     ...(networkInterface === undefined ? {} : { networkInterface }),
   };
-  const prepared = flavor?.prepare(spec.flavor.properties, flavorContext(runtime, revision), slot);
+  const prepared = flavor?.prepare(
+    spec.flavor.properties,
+    { ...flavorContext(runtime, revision), isStale: isStalePlace({ volumes }, declared, slot) },
+    slot,
+  );
   const init = withVolumes(runtime, revision, slot, volumes, prepared?.init ?? '');
   return runtime.instances.render({
     group: spec.id,

@@ -4,6 +4,7 @@ import type { Json } from '../core/base/json.js';
 import type { ClusterMember, ClusterView } from '../core/cluster/cluster.js';
 import type { CurrentMembers } from '../core/cluster/current-members.js';
 import type { QuorumRule } from '../core/cluster/quorum-rule.js';
+import type { Release } from '../core/cluster/stale-members.js';
 import type { HealthReport, UnstartedChecks } from '../core/member/instance.js';
 import type { UserScript } from '../core/spec/boot-text.js';
 import type { Encryption } from '../core/spec/encryption.js';
@@ -43,6 +44,8 @@ export interface FlavorContext {
   readonly prepared?: PreparedPins;
   /** For health checks and recoveries of a cluster with a leader: the stored set of current members. */
   readonly current?: CurrentMembers | undefined;
+  /** For a launch: another declared member's volume has newer data. */
+  readonly isStale?: boolean;
   /** For a recovery: the view that has shown the loss. */
   readonly loss?: ClusterView | undefined;
 }
@@ -258,8 +261,8 @@ export interface Flavor {
     answer: ProbeAnswer,
     members?: readonly FlavorMember[],
   ): ClusterView | undefined;
-  /** Lets a member start that waits without data. Runs on the member that the view names as `next`. */
-  admit?(properties: Json, context: FlavorContext): NodeTask | undefined;
+  /** Lets the member start that the view names as `next`. With `release`, lets a held member start with its stale data instead. */
+  admit?(properties: Json, context: FlavorContext, release?: Release): NodeTask | undefined;
   /**
    * The task to run before a member is terminated, whether or not it still runs. `ending`: the whole group is being
    * destroyed. The task checks the quorum again just before it removes the member; see `QUORUM_REFUSED`.

@@ -111,7 +111,7 @@ export const healthyMembers = async (
       };
     }),
     ...(cluster === undefined ? {} : { Cluster: clusterReport(cluster) }),
-    ...(cluster?.kind === 'lost' ? { Survivors: survivorViews(all, answers) } : {}),
+    ...(cluster?.kind === 'lost' ? { Survivors: survivorViews(all, answers, record.volumes) } : {}),
   };
 };
 

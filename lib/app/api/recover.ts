@@ -7,6 +7,7 @@ import type { InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import { lastLine } from '../../core/text/last-line.js';
+import { staleLoss } from '../../core/volumes/stale-loss.js';
 import type { Flavor, NodeTask } from '../../ports/flavor.js';
 import type { NodeAnswer } from '../../ports/node-shell.js';
 import type { Result } from '../api-types.js';
@@ -98,7 +99,7 @@ export const recoverNow = async (
     survivor,
     records.map((record) => ({
       ...asMemberOf(revision)(record),
-      ...((data.get(record.id)?.role ?? 'none') !== 'none' && { hasData: true as const }),
+      ...(['voter', 'learner'].includes(data.get(record.id)?.role ?? 'none') && { hasData: true as const }),
     })),
   );
   const { done, warnings } = await run(cluster, task, survivor.id, invocation, async () => {
@@ -108,7 +109,9 @@ export const recoverNow = async (
   const silent = silentMembers(records, answered).map(
     (id) => `${id} runs but cannot be reached, and may have newer data`,
   );
-  const Reason = [what, ...(done ? [] : [MAY_EXPIRE]), ...silent, ...warnings].join('; ');
+  const { volumes = [] } = cluster.group;
+  const stale = data.get(survivor.id)?.role === 'stale' ? [staleLoss(volumes, survivor.logicalId)] : [];
+  const Reason = [what, ...stale, ...(done ? [] : [MAY_EXPIRE]), ...silent, ...warnings].join('; ');
   await publishAndWake(cluster, 'cluster.recovered', Reason, survivor.id);
   return { ID, Instance, Reason };
 };
@@ -141,7 +144,7 @@ const requireLostQuorum = async (
     throw new RefusedError(`the quorum of group "${cluster.group.id}" is not known to be lost: ${why}`);
   }
   await refuseIfPartitionPossible(cluster, answered);
-  const unfit = whyNoSurvivor(survivor, memberDataIn(notes));
+  const unfit = whyNoSurvivor(survivor, memberDataIn(notes), view.leaderless);
   if (unfit !== undefined) throw new RefusedError(unfit);
   return view.reason;
 };

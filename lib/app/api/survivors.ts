@@ -1,6 +1,8 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import { recommendedSurvivor, whyNoSurvivor } from '../../core/cluster/survivors.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
+import { staleLoss } from '../../core/volumes/stale-loss.js';
+import type { VolumeRecord } from '../../core/volumes/volume.js';
 import type { SurvivorView } from '../cluster-report.js';
 import type { FlavorAnswers } from '../health/ask-flavor.js';
 import { memberDataIn } from '../health/node-notes.js';
@@ -15,18 +17,20 @@ export const silentMembers = (
 /** The running members of a lost quorum, as candidates for a recovery. */
 export const survivorViews = (
   records: readonly InstanceRecord[],
-  { notes, answered }: Pick<FlavorAnswers, 'notes' | 'answered'>,
+  { notes, answered, cluster }: Pick<FlavorAnswers, 'cluster' | 'notes' | 'answered'>,
+  volumes: readonly VolumeRecord[] = [],
 ): readonly SurvivorView[] => {
   const reports = memberDataIn(notes);
   const recommended = recommendedSurvivor(reports);
   return records
     .filter(({ state }) => state === 'running')
-    .map(({ id }) => {
+    .map(({ id, logicalId }) => {
       const { role, position } = reports.get(id) ?? {};
-      const Refused = whyNoSurvivor(id, reports);
+      const Refused = whyNoSurvivor(id, reports, cluster?.kind === 'lost' && cluster.leaderless);
       return {
         ID: id,
-        Role: role ?? 'unknown',
+        Role: role === 'stale' ? 'voter' : (role ?? 'unknown'),
+        ...(role === 'stale' && { Position: 'stale', Loses: staleLoss(volumes, logicalId) }),
         ...(position && { Position: position.text }),
         ...(id === recommended && { Recommended: true }),
         ...(Refused && { Refused }),

@@ -12,6 +12,7 @@ import { runtimeFor } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 import { askMembers } from './ask-health.js';
+import { heldIn } from './node-notes.js';
 
 export interface HealthCheck {
   readonly group: GroupId;
@@ -47,7 +48,11 @@ export const checkHealth = async (runtime: Runtime, check: HealthCheck): Promise
   const proving = records.filter((record) => isProving(record, rollout.id) && !ending.has(record.id));
   if (proving.length === 0) return settled;
   const others = records.filter((record) => !proving.includes(record));
-  const { reports: said, cluster } = await askMembers(
+  const {
+    reports: said,
+    cluster,
+    notes,
+  } = await askMembers(
     runtimeFor(runtime, revision.spec),
     revision,
     proving.map(asRunning),
@@ -74,8 +79,9 @@ export const checkHealth = async (runtime: Runtime, check: HealthCheck): Promise
       now >=
         Math.max(bootDeadline(record, patience), graceAfterCopy(record, patience.graceSeconds * 1000, now)),
   );
-  // Only a pass can admit a member.
-  const isWaiting = proving.some((record) => isWaitingIn(cluster, record));
+  // Only a pass can admit or release a member.
+  const held = cluster?.kind === 'read' ? heldIn(notes) : [];
+  const isWaiting = proving.some((record) => isWaitingIn(cluster, record) || held.includes(record.id));
   if (isDue || isWaiting || now - check.startedAt >= CHECKS_LAST_MS) return settled;
   const boot = rollout.boot ?? expectedBoot(records, updating);
   return { settled: false, seconds: secondsToCheck(next, updating, boot, now) };

@@ -36,6 +36,10 @@ export const diskFaultIn = (notes: string, { volumes }: Pick<Revision, 'volumes'
   };
 };
 
+/** The members that wait until a pass lets them start with stale data. */
+export const heldIn = (notes: NodeNotes = new Map()): readonly InstanceId[] =>
+  [...notes].flatMap(([id, lines]) => (/^holdfast: held$/m.test(lines) ? id : [])).sort();
+
 const DATA = /^holdfast: data ([a-z]{1,10})(?: ([a-z]{1,10}=(\d{1,15})(?: .{1,60})?))?$/gm;
 
 /** Parses each node's last report on its copy of the cluster's data. */

@@ -52,6 +52,8 @@ export interface PassState {
   cluster: ClusterView | undefined;
   /** Absent until this pass has run a health check. */
   quorum?: QuorumHistory;
+  /** The members that waited with stale data at this pass's health check. */
+  held?: readonly InstanceId[];
   /** Certificate expiry dates from this pass's health checks, if it ran any. */
   certificates?: CertificateNews;
   /** Members that the cluster still lists although their instance is gone. */

@@ -94,14 +94,17 @@ export const recover: Command = {
     );
     const refusal = isEmpty ? undefined : Survivors.find(({ ID }) => ID === survivor)?.Refused;
     if (refusal !== undefined) throw new Failure('Refused', refusal);
-    const others = running.filter(({ ID }) => ID !== survivor).length;
+    const others = running.filter(
+      ({ ID }) => ID !== survivor && !Survivors.some((it) => it.ID === ID && it.Loses),
+    ).length;
     const rest =
       others === 0
         ? ''
         : `; the ${others} other${others === 1 ? '' : 's'} will count as unhealthy and be replaced`;
+    const stale = Survivors.find(({ ID }) => ID === survivor)?.Loses;
     const loss = isEmpty
       ? `on ${target.name}, a new, empty cluster will be founded: the data of the old one is lost permanently, unless you have a backup`
-      : `on ${target.name}, ${survivor} will become a new single-member cluster: data that only the other members had is lost permanently${rest}`;
+      : `on ${target.name}, ${survivor} will become a new single-member cluster: ${stale ?? 'data that only the other members had is lost permanently'}${rest}`;
     const confirmed = given.text('confirm');
     // Without --confirm, the prompt states the loss.
     for (const warning of [...silentWarning(Survivors), ...(confirmed === undefined ? [] : [loss])])

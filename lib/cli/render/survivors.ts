@@ -20,7 +20,8 @@ export const survivorsText = (
   const reports = Instances.filter(({ ID }) => running.some((it) => it.ID === ID)).map(
     ({ ID, Reason }) => `${ID}: ${Reason}`,
   );
-  const lines = [...reports, ...(Cluster?.AllEnded ? [] : [recommendation(Survivors)])];
+  const losses = Survivors.flatMap(({ ID, Loses }) => (Loses ? `If ${ID} survives: ${Loses}.` : []));
+  const lines = [...reports, ...losses, ...(Cluster?.AllEnded ? [] : [recommendation(Survivors)])];
   return [
     renderTable(COLUMNS, rows, context),
     '',
@@ -31,6 +32,8 @@ export const survivorsText = (
 const recommendation = (survivors: readonly SurvivorView[]): string => {
   const best = survivors.find(({ Recommended }) => Recommended);
   if (best !== undefined) return `Recommended: ${best.ID}. No voter that answered has newer data.`;
+  if (survivors.some(({ Loses }) => Loses))
+    return 'Prefer a voter whose data is not stale, or else the member that became stale last.';
   const hasNoVoter =
     survivors.length > 0 && survivors.every(({ Role }) => Role === 'learner' || Role === 'none');
   return `No member is recommended: ${hasNoVoter ? 'no voter is left' : 'the software does not report how new the data of each voter is'}.`;

@@ -1,4 +1,4 @@
-import type { InstanceId } from '../base/ids.js';
+import type { InstanceId, Instant } from '../base/ids.js';
 
 /**
  * The members of a cluster with a leader that were healthy at the last check with a confirmed leader, and so hold its data
@@ -9,6 +9,10 @@ export interface CurrentMembers {
   readonly version: number;
   /** By address. */
   readonly members: Readonly<Record<string, InstanceId>>;
+  /** Several members have been current together. */
+  readonly hadSeveral?: true;
+  /** Since when only the leader has been current, although several members have been and several are declared. */
+  readonly aloneSince?: Instant;
 }
 
 /** The set with these members. It is the same object if nothing has changed, and no recovery has overruled it. */
@@ -23,4 +27,18 @@ export const nextCurrent = (
     entries.length === Object.keys(before.members).length &&
     entries.every(([address, id]) => before.members[address] === id);
   return isSame && !isOverruled ? before : { version: (before?.version ?? 0) + 1, members };
+};
+
+/** The set with its history of redundancy. `hadSeveral`: other evidence, for a set that a destroy has reset or an earlier release wrote. */
+export const withRedundancy = (
+  before: CurrentMembers | undefined,
+  { version, members }: CurrentMembers,
+  group: { readonly declared: number; readonly hadSeveral: boolean },
+  now: Instant,
+): CurrentMembers => {
+  const areSeveral = (some: CurrentMembers['members'] = {}) => Object.keys(some).length > 1;
+  if (!(group.hadSeveral || before?.hadSeveral || areSeveral(before?.members) || areSeveral(members)))
+    return { version, members };
+  const isAlone = group.declared > 1 && !areSeveral(members);
+  return { version, members, hadSeveral: true, ...(isAlone && { aloneSince: before?.aloneSince ?? now }) };
 };

@@ -1,4 +1,4 @@
-import type { Instant } from '../base/ids.js';
+import type { InstanceId, Instant } from '../base/ids.js';
 import type { ClusterView } from './cluster.js';
 
 /** Members also report a missing quorum during an election, which takes a few seconds. */
@@ -12,6 +12,8 @@ export interface QuorumHistory {
   readonly noQuorumSince?: Instant;
   /** Set with `noQuorumSince` if the cluster lacks a leader instead of a majority. */
   readonly leaderless?: true;
+  /** A current member that has started, and since when it has reported no leader. */
+  readonly elector?: { readonly instance: InstanceId; readonly since: Instant };
   /** Set when a report has outlasted an election, with the reason that the cluster gives. */
   readonly quorumLost?: string;
   /** The first good read after the last report of no quorum. */
@@ -24,13 +26,16 @@ export const quorumHistory = (
   view: ClusterView | undefined,
   now: Instant,
 ): QuorumHistory => {
-  const { noQuorumSince, leaderless, quorumLost, quorumRegainedAt } = before;
+  const { noQuorumSince, leaderless, elector, quorumLost, quorumRegainedAt } = before;
   if (view?.kind === 'read' && lacksQuorum(before)) return { quorumRegainedAt: now };
   if (view?.kind === 'lost') {
     const since = noQuorumSince ?? now;
     const isConfirmed = quorumLost !== undefined || view.allEnded || now >= since + patienceMs(view);
+    const [instance] = view.electors ?? [];
+    const isSame = elector !== undefined && view.electors?.includes(elector.instance);
     return {
       noQuorumSince: since,
+      ...(instance && { elector: isSame ? elector : { instance, since: now } }),
       ...(view.leaderless && { leaderless: true }),
       ...(isConfirmed ? { quorumLost: view.reason } : {}),
     };
@@ -38,6 +43,7 @@ export const quorumHistory = (
   return {
     ...(noQuorumSince === undefined ? {} : { noQuorumSince }),
     ...(leaderless && { leaderless }),
+    ...(elector && { elector }),
     ...(quorumLost === undefined ? {} : { quorumLost }),
     ...(quorumRegainedAt === undefined ? {} : { quorumRegainedAt }),
   };

@@ -1,7 +1,7 @@
 import type { InstanceId } from '../base/ids.js';
 
-/** `learner`: the member was still copying the data, and never voted. `none`: it has no usable data of this cluster. */
-export const DATA_ROLES = ['voter', 'learner', 'none'] as const;
+/** `learner`: the member was still copying the data, and never voted. `stale`: it waits with old data. `none`: it has no usable data of this cluster. */
+export const DATA_ROLES = ['voter', 'learner', 'stale', 'none'] as const;
 
 /** A member's report on its copy of the data, given while it has no quorum. */
 export interface MemberData {
@@ -22,11 +22,20 @@ export const recommendedSurvivor = (reports: Reports): InstanceId | undefined =>
   return positions.length < voters.length ? undefined : positions.sort((a, b) => b.value - a.value)[0]?.id;
 };
 
-/** Why a recovery from this member would discard the cluster's data; `undefined` if no running voter has any. */
-export const whyNoSurvivor = (survivor: InstanceId, reports: Reports): string | undefined => {
+/** Why a recovery from this member would discard the cluster's data; `undefined` if no running voter has any. With a leader, a user may choose stale data. */
+export const whyNoSurvivor = (
+  survivor: InstanceId,
+  reports: Reports,
+  hasLeader = false,
+): string | undefined => {
   const role = reports.get(survivor)?.role ?? 'voter';
   const voters = votersIn(reports).map(([id]) => id);
-  if (role === 'voter' || voters.length === 0) return undefined;
+  if (role === 'voter' || (role === 'stale' && hasLeader)) return undefined;
+  const stale = [...reports].flatMap(([id, data]) => (data.role === 'stale' ? id : [])).sort();
+  if (voters.length === 0)
+    return role === 'none' && stale.length > 0
+      ? `${survivor} has no usable data: recover from a member with old data (${stale.join(', ')})`
+      : undefined;
   const lack = role === 'learner' ? 'has never voted, so its data may be incomplete' : 'has no usable data';
   return `${survivor} ${lack}: recover from a voter (${voters.join(', ')}), or stop the voters first if their data is damaged`;
 };

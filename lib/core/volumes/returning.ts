@@ -2,6 +2,7 @@ import type { LogicalId } from '../base/ids.js';
 import type { ClusterMember } from '../cluster/cluster.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { Revision } from '../spec/group-spec.js';
+import { newestVolumes } from './newest-data.js';
 import { claimsOf, type VolumeDescription, type VolumeRecord } from './volume.js';
 
 type Declared = Pick<Revision, 'quorum' | 'volumes' | 'spec'>;
@@ -40,7 +41,11 @@ export const returningPlaces = (
 
 /** Logical IDs whose volumes hold data, however old. An instance that gets them may know the cluster, and does not found one. */
 export const placesWithData = (group: Owner, revision: Declared): ReadonlySet<LogicalId> =>
-  placesWhere(group, revision, ({ blank }) => blank === undefined);
+  new Set([
+    ...placesWhere(group, revision, ({ blank }) => blank === undefined),
+    // Stale members wait for these, even if `blank` has not been cleared yet.
+    ...(group.watch === 'watched' ? newestVolumes(group, revision).map(({ slot }) => slot) : []),
+  ]);
 
 /** Whether a listed member has one of these places. Members that keep data are known by their address, which is their logical ID. */
 export const isReturning = (places: ReadonlySet<LogicalId>, { address }: ClusterMember): boolean =>

@@ -38,6 +38,10 @@ export interface VolumeRecord {
   readonly blank?: true;
   /** In a cluster: the last member in service under this logical ID used the volume, so it has that member's latest data. */
   readonly current?: true;
+  /** With a leader: the volume holds `DataDir` of a member that was current at the last check that confirmed a leader. */
+  readonly newest?: true;
+  /** When a check ended `newest`. */
+  readonly staleSince?: Instant;
   /** EC2 accepts no further modification before this time, for this reason. */
   readonly unchangedUntil?: { readonly at: Instant; readonly reason: string };
 }

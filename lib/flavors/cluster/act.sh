@@ -1,5 +1,5 @@
 # needs: ../node/node.sh load-member.sh state.sh
-# Admits this member, or runs one of the user's commands on it. Exit 65: the member has to stay. Exit 66: another member has to
+# Admits or releases this member, or runs one of the user's commands on it. Exit 65: the member has to stay. Exit 66: another member has to
 # run the command.
 
 # The user's commands may call this.
@@ -56,13 +56,35 @@ recover() {
   must_put "$Path/cluster" "$id"
   must_put "$(seat_of "$Address")" "$id:survivor"
   mark_data "$id:survivor" || exit
-  echo "Origin=returned Cluster=$id Abandoned='$Subjects'" | cat "$Started" - | write_durably "$Started"
+  echo "Origin=returned Release='' Cluster=$id Abandoned='$Subjects'" | cat "$Started" - | write_durably "$Started"
+}
+
+release() { echo "$1" >"$Released.$$" && mv "$Released.$$" "$Released"; }
+
+has_run_init() { [ ! -e "$Stage" ] || grep -qs ^failed "$Stage"; }
+
+# start_survivor: lets a waiting member run Init with its old data. The cluster keeps its ID until Recover has succeeded.
+start_survivor() {
+  release chosen || exit
+  retry "$Timeout" has_run_init
+  rm -f "$Released"
+  if ! load_member; then
+    say "Recover was not run, because Init has not succeeded: $(cat "$Stage")"
+    exit 1
+  fi
+  # A destroy has deleted this parameter.
+  create_parameter "$Path/first" "$Instance"
 }
 
 if [ "$Action" = Admit ]; then
-  : >"$Admitted"
+  if [ -z "$Subjects" ]; then
+    : >"$Admitted"
+  elif [ ! -e "$Released" ]; then
+    release "$Subjects"
+  fi
   exit
 fi
+if [ "$Action" = Recover ] && grep -qsxE '(held|waiting) old' "$Stage"; then start_survivor; fi
 if ! load_member; then
   case $Action in Leave | Stop) exit 0 ;; esac
   say 'has not started, and has no data of the cluster'

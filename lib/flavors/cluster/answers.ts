@@ -3,16 +3,20 @@ import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.j
 import { LIMIT_SECONDS } from './documents.js';
 import { leaderList, type MemberList, memberList } from './member-list.js';
 
-const STAGES = ['booting', 'waiting', 'starting', 'failed', 'started'] as const;
+const STAGES = ['booting', 'held', 'waiting', 'starting', 'failed', 'started'] as const;
 
 /** One member and its answer to `look.sh`. */
 export interface Answer {
   readonly member: FlavorMember;
   readonly address: string;
-  /** `silent`: no readable answer. `abandoned`: a recovery on another member has left it out. */
+  /** `held`: it waits for a member with newer data. `silent`: no readable answer. `abandoned`: a recovery on another member has left it out. */
   readonly stage: (typeof STAGES)[number] | 'silent' | 'abandoned';
   /** A phrase when `booting` or `failed`. When `started`, why it could: `founding`, `admitted` or `returned`. */
   readonly detail: string;
+  /** It has not started, and has data that a recovery can use. */
+  readonly hasOldData: boolean;
+  /** It started although another member had newer data. */
+  readonly wasStale: boolean;
   /** It is making up for the time that it waited. */
   readonly hasGrace: boolean;
   /** The words that a recovery on this member has left: the instances that it left out, and its `recoveryMark`. */
@@ -53,6 +57,8 @@ export function answersOf(
       member,
       address,
       detail: detail.slice(0, 200),
+      hasOldData: (stage === 'held' || stage === 'waiting') && detail === 'old',
+      wasStale: fields.get('stale') === '1',
       hasGrace: fields.get('grace') === '1',
       abandons: abandonedIn(fields),
     };
@@ -81,7 +87,7 @@ export const mayCopy = ({ stage, member }: Answer): boolean =>
   !member.isDown && (stage === 'starting' || stage === 'started' || stage === 'silent');
 
 /** The member's own state, as a phrase. */
-export function stateOf({ stage, detail, list }: Answer): string {
+export function stateOf({ stage, detail, list, hasOldData }: Answer): string {
   switch (stage) {
     case 'silent':
       return 'it did not answer';
@@ -90,8 +96,10 @@ export function stateOf({ stage, detail, list }: Answer): string {
     case 'booting':
     case 'failed':
       return detail || 'it has not run its boot script';
+    case 'held':
+      return 'its data is stale, so it waits for a leader';
     case 'waiting':
-      return 'it has no data, and waits to be admitted';
+      return `it has ${hasOldData ? 'only old' : 'no'} data, and waits to be admitted`;
     case 'starting':
       return 'Init is running';
     case 'started':

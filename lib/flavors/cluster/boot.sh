@@ -8,6 +8,8 @@ Address=$(metadata local-ipv4) || exit
 
 run_init() {
   export_variables
+  export HOLDFAST_STALE=0
+  [ "$Origin $Release" != 'returned stale' ] || HOLDFAST_STALE=1
   HOLDFAST_FOUNDS=$1 "$Init" </dev/null
 }
 
@@ -27,23 +29,38 @@ name_cluster() {
 
 # cannot_read: an admission expires, because the quorum may be lost by the time that the parameters can be read.
 cannot_read() {
-  rm -f "$Admitted"
+  rm -f "$Admitted" "$Released"
   stage "booting cannot use the parameters under $Path: its instance profile needs the cluster role \"member\""
   return 1
 }
 
+# is_held: the setting `Stale` says that another member's volume had newer data at the launch.
+is_held() {
+  [ -n "${Stale:-}" ] && [ -z "$Release" ] || return
+  stage "held$Old" || :
+}
+
+has_command() { [ -e "$Admitted" ] || [ "$Release" != "$(cat "$Released" 2>/dev/null)" ]; }
+
 # may_start: sets `Cluster` and `Origin`.
 may_start() {
   local named seat
-  named=$(lookup "$Path/cluster") || { [ "$?" = 3 ] && { name_cluster; named=$(lookup "$Path/cluster"); }; }
-  case $? in
-    0) ;;
-    3) stage 'booting waits for the cluster to be founded'; return 1 ;;
+  Release=$(cat "$Released" 2>/dev/null)
+  if [ "$Release" = chosen ]; then
+    Origin=returned
+    return
+  fi
+  named=$(lookup "$Path/cluster") || { [ "$?" = 3 ] && { ! is_held || return; name_cluster; named=$(lookup "$Path/cluster"); }; }
+  case $?:$Mark in
+    0:*) ;;
+    3:left) stage "waiting$Old"; return 1 ;;
+    3:*) stage 'booting waits for the cluster to be founded'; return 1 ;;
     *) cannot_read; return ;;
   esac
   Cluster=${named%%,*}
   seat=$(lookup "$(seat_of "$Address")") || [ "$?" = 3 ] || cannot_read || return
   if [[ $Mark == "$Cluster":* && ${seat:-$Mark} == "$Mark" ]]; then
+    ! is_held || return
     Origin=returned
     return
   elif [ -e "$Admitted" ]; then
@@ -51,7 +68,7 @@ may_start() {
   elif may_found && [[ $named, == *,"$Address",* && ($seat != "$Cluster":* || $seat == *:"$Instance") ]]; then
     Origin=founding
   else
-    stage waiting
+    stage "waiting$Old"
     return 1
   fi
   put_parameter "$(seat_of "$Address")" "$Cluster:$Instance" String || cannot_read
@@ -76,15 +93,17 @@ if grep -qsx "Instance='$Instance'" "$Started"; then
   run_init 0
   exit
 fi
-rm -f "$Started" "$Admitted"
+rm -f "$Started" "$Admitted" "$Released"
 has_disk "$DataDir" && mkdir -p "$DataDir" || fail "cannot use $DataDir"
 Mark=''
 [ -z "$Kept" ] || [ ! -e "$DataDir/.holdfast" ] || Mark=$(cat "$DataDir/.holdfast") || fail "cannot read $DataDir/.holdfast"
 
+# A recovery can use the data of any member that has started.
+[[ $Mark == left || $Mark == *:* ]] && Old=' old' || Old=''
 SECONDS=0
 until may_start; do
   sleep 1
-  retry "$((SECONDS < 10 ? 1 : 9))" test -e "$Admitted"
+  retry "$((SECONDS < 10 ? 1 : 9))" has_command
 done
 # The wait has used up some of the time that a new instance has to become healthy. Extend the grace by up to ten minutes.
 GraceUntil=$(($(date +%s) + (SECONDS < 600 ? SECONDS : 600)))
@@ -97,5 +116,5 @@ if [ "$Origin" != returned ]; then
 fi
 run_init "$founds" || fail "Init exited with $?; see /var/log/holdfast.log"
 [ "$Origin" = returned ] || mark_data "$Mark" || fail "cannot write to $DataDir"
-for name in Instance Address DataDir Kept Origin Cluster GraceUntil; do echo "$name='${!name}'"; done | write_durably "$Started"
+for name in Instance Address DataDir Kept Origin Cluster GraceUntil Release; do echo "$name='${!name}'"; done | write_durably "$Started"
 rm -f "$Stage"

@@ -54,6 +54,7 @@ export const cluster: Flavor = {
       Peers: peersOf(context),
       DataDir,
       Init: INIT_FILE,
+      ...(context.isStale && { Stale: '1' }),
       // Only the local cloud reads this, to choose its model.
       ...(hasLeader(properties) && { Quorum: 'leader' }),
     };
@@ -96,7 +97,10 @@ export const cluster: Flavor = {
     return hasLeader(properties) ? leaderViewOf(answers, declared, current) : viewOf(answers, declared);
   },
 
-  admit: (properties, context) => ({ on: 'itself', command: action('Admit', properties, context) }),
+  admit: (properties, context, release) => ({
+    on: 'itself',
+    command: action('Admit', properties, context, { Subjects: release ?? '' }),
+  }),
 
   drain: (properties, context, _member, ending) =>
     ending ? undefined : { on: 'itself', command: action('Leave', properties, context) },

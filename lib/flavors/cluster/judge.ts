@@ -36,6 +36,7 @@ function reportOf(
 ): HealthReport {
   const { stage, list, hasGrace, member } = answer;
   const state = stateOf(answer);
+  if (stage === 'held') return inconclusive(state);
   if (stage === 'waiting') return inconclusive(`${state}${conditionOf(entries)}`);
   if (entries.length === 0 && list?.kind === 'usable' && leadership !== undefined && 'reason' in leadership)
     return inconclusive(`no leader is confirmed: ${leadership.reason}`);

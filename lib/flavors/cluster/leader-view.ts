@@ -1,8 +1,8 @@
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import { type CurrentMembers, nextCurrent } from '../../core/cluster/current-members.js';
 import { type Answer, stateOf } from './answers.js';
-import { currentTest, entryOf, leadershipOf, survivorIn } from './leader.js';
-import { type HasRoom, readView, unreadable } from './view.js';
+import { currentTest, entryOf, leadershipOf, survivorIn, withoutLeader } from './leader.js';
+import { type HasRoom, onlyOldData, readView, unreadable } from './view.js';
 
 /** The state of a cluster with `Quorum: leader`. Only a confirmed leader makes its member list readable. */
 export function leaderViewOf(
@@ -12,10 +12,12 @@ export function leaderViewOf(
 ): ClusterView {
   const leadership = leadershipOf(answers, stored);
   const isClaimed = answers.some(({ list }) => list?.kind === 'usable' || list?.claimsQuorum);
+  const electors = withoutLeader(answers, stored);
   const lost = (reason: string): ClusterView => ({
     kind: 'lost',
     reason,
     leaderless: true,
+    ...(electors.length > 0 && { electors }),
     ...(isClaimed && { isClaimed }),
   });
   switch (leadership.kind) {
@@ -34,7 +36,7 @@ export function leaderViewOf(
       const isFounding =
         stored === undefined &&
         !answers.some(({ member, detail }) => member.isEstablished || detail === 'returned');
-      const reason = isFounding ? undefined : whyLost(answers, declared);
+      const reason = onlyOldData(answers) ?? (isFounding ? undefined : whyLost(answers, declared));
       return reason === undefined ? unreadable(answers, isFounding) : lost(reason);
     }
   }
@@ -69,7 +71,9 @@ function whyLost(answers: readonly Answer[], declared: readonly string[]): strin
   const witness = answers.find(({ list }) => list?.kind === 'no quorum');
   if (witness !== undefined) return `${witness.member.id} reports no leader`;
   const failing = answers.find(({ exitCode = 0 }) => exitCode !== 0);
-  const isReplaced = answers.some(({ stage, address }) => stage === 'waiting' && declared.includes(address));
+  const isReplaced = answers.some(
+    ({ stage, address }) => (stage === 'waiting' || stage === 'held') && declared.includes(address),
+  );
   return failing === undefined || !isReplaced
     ? undefined
     : `no member names a leader, and on ${failing.member.id} ${stateOf(failing)}`;

@@ -34,8 +34,8 @@ export function currentTest(
   return (answer) => {
     const { member, address, stage, detail } = answer;
     if (survivor !== undefined) return answer === survivor;
-    if (stage === 'abandoned') return false;
-    const origin = stage === 'started' ? detail : undefined;
+    if (stage === 'abandoned' || stage === 'held') return false;
+    const origin = stage === 'started' && !answer.wasStale ? detail : undefined;
     if (stored === undefined || isFoundedAgain)
       return member.isEstablished === true || origin === 'founding' || origin === 'returned';
     const holder = stored.members[address];
@@ -55,7 +55,7 @@ export function leadershipOf(answers: readonly Answer[], stored: CurrentMembers 
     return { kind: 'lost', reason: `the lists name ${address} as the leader, which is not a running member` };
   const { id } = leader.member;
   if (leader.list?.kind !== 'usable') {
-    const isDenied = leader.list?.kind === 'no quorum' || leader.stage === 'waiting' || isAbandoned(leader);
+    const isDenied = leader.list?.kind === 'no quorum' || cannotLead(leader);
     const reason = `the lists name ${id} as the leader, but ${stateOf(leader)}`;
     return { kind: isDenied ? 'lost' : 'unconfirmed', reason };
   }
@@ -80,7 +80,19 @@ export function leadershipOf(answers: readonly Answer[], stored: CurrentMembers 
 export const entryOf = ({ list }: Answer, { address }: Answer): ClusterMember | undefined =>
   list?.kind === 'usable' ? list.members.find((entry) => entry.address === address) : undefined;
 
-const isAbandoned = ({ stage }: Answer): boolean => stage === 'abandoned';
+const cannotLead = ({ stage }: Answer): boolean => ['held', 'waiting', 'abandoned'].includes(stage);
+
+/** The current members that have started, and that name no leader or one that is held. */
+export function withoutLeader(
+  answers: readonly Answer[],
+  stored: CurrentMembers | undefined,
+): readonly InstanceId[] {
+  const held = answers.filter(({ stage }) => stage === 'held').map(({ address }) => address);
+  return answers
+    .filter(currentTest(answers, stored))
+    .filter((it) => it.list?.kind === 'no quorum' || leadersNamedBy(it).some((at) => held.includes(at)))
+    .map(({ member }) => member.id);
+}
 
 const leadersNamedBy = ({ list }: Answer): readonly string[] => {
   if (list?.kind === 'unusable') return list.leaders ?? [];

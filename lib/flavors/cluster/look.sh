@@ -1,19 +1,23 @@
 # needs: ../node/node.sh ../node/data-folder.sh load-member.sh state.sh
 # Prints the member's stage and, once it has started, the result of the user's Members:
-#   stage <booting|waiting|starting|failed|started> [detail]
+#   stage <booting|held|waiting|starting|failed|started> [detail]
 #   grace <1 while the member makes up for its wait, else 0>
 #   abandoned <instances that a recovery on this member has left out>
 #   exit <code>
 #   error <the end of its standard error>
 #   output <its standard output, on one line>
+#   stale <1 if it started although another member had newer data, else 0>
 #   end <the number of lines before this one>
-# Standard error has the notes of `report_disk`, and `holdfast: data <voter|learner|none>` for a recovery.
+# Standard error has the notes of `report_disk`, `holdfast: held`, and `holdfast: data <voter|learner|stale|none>` for a recovery.
 one_line() { tr '\000-\037\177' ' '; }
 
 word=booting detail=$(lack)
 ! load_member || word=started detail=$Origin
 report_disk "$DataDir"
-if [ "$word" != started ]; then
+if grep -qs ^held "$Stage" && [ ! -e "$Released" ]; then say held; fi
+if grep -qsxE '(held|waiting) old' "$Stage"; then
+  say 'data stale'
+elif [ "$word" != started ]; then
   say 'data none'
 elif [[ $Origin == returned || " $Established " == *" $Address "* ]]; then
   say 'data voter'
@@ -35,4 +39,6 @@ work=$(mktemp -d -p /run) || exit
 trap 'rm -rf "$work"' EXIT
 timeout -k 1 "$Timeout" bash -c "$(base64 -d <<<"$Members")" </dev/null >"$work/out" 2>"$work/error"
 printf 'abandoned %s\nexit %s\n' "$Abandoned" "$?"
-printf 'error %s\noutput %s\nend 6\n' "$(tail -c 300 "$work/error" | one_line)" "$(head -c 16000 "$work/out" | one_line)"
+printf 'error %s\noutput %s\n' "$(tail -c 300 "$work/error" | one_line)" "$(head -c 16000 "$work/out" | one_line)"
+case $Release in stale | chosen) echo 'stale 1' ;; *) echo 'stale 0' ;; esac
+echo 'end 7'

@@ -5,9 +5,12 @@
 #   $DataDir/.holdfast:   a copy of the seat. The data is the member's only while both are equal
 #   $Started:             variables of a member whose Init has succeeded
 #   $Stage:               one line, `<stage> [detail]`, until then and during a recovery
+#   $Released:            why a member with old data may start: `stale` to follow a member with newer data, `last` because no declared
+#                         member has any, or `chosen` for a recovery
 Started=/var/lib/holdfast/cluster
 Stage=/run/holdfast-cluster.stage
 Admitted=/run/holdfast-cluster.admitted
+Released=/run/holdfast-cluster.released
 
 stage() {
   [ "$*" != "$(cat "$Stage" 2>/dev/null)" ] || return 0

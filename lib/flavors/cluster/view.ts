@@ -18,8 +18,19 @@ export function viewOf(answers: readonly Answer[], declared: readonly string[]):
   if (isFounding && founders.length >= majorityOf(declared.length))
     return { ...unreadable(answers, true), ...firstOf(wanted) };
   const isOutnumbered = declared.length - wanted.length < majorityOf(declared.length);
-  const reason = isFounding && !isOutnumbered ? undefined : whyLost(answers, isOutnumbered);
+  const reason =
+    onlyOldData(answers) ?? (isFounding && !isOutnumbered ? undefined : whyLost(answers, isOutnumbered));
   return reason === undefined ? unreadable(answers, isFounding) : { kind: 'lost', reason };
+}
+
+/** Why the quorum is lost if members wait with old data, and no other member can be running the software. */
+export function onlyOldData(answers: readonly Answer[]): string | undefined {
+  const running = answers.filter(({ member }) => !member.isDown);
+  const ids = running.filter(({ hasOldData }) => hasOldData).map(({ member }) => member.id);
+  const mayServe = running.some(({ stage }) => ['silent', 'starting', 'started'].includes(stage));
+  return ids.length === 0 || mayServe
+    ? undefined
+    : `no member with current data has started, and ${ids.sort().join(', ')} ${ids.length === 1 ? 'waits' : 'wait'} with old data`;
 }
 
 const wantedIn = (answers: readonly Answer[], declared: readonly string[]) =>

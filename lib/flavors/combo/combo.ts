@@ -84,8 +84,8 @@ export const combo = (known: FlavorRegistry): Flavor => {
         part.flavor.members(part.properties, context, answerTo(answer, index), members),
       ),
 
-    admit: (properties, context) =>
-      first(properties, (part) => part.flavor.admit?.(part.properties, context)),
+    admit: (properties, context, release) =>
+      first(properties, (part) => part.flavor.admit?.(part.properties, context, release)),
 
     drain: (properties, context, member, ending) =>
       first(properties, (part) => part.flavor.drain(part.properties, context, member, ending)),

@@ -20,22 +20,40 @@ import { type Replication, replicaSets } from './replica-sets.js';
 
 /** Assumptions, in milliseconds: the software is unknown. */
 const ELECTION: ElectionTimes = { electionMs: 2_000, returnMs: 500 };
-const TIMES = { initMs: 1_000, catchUpMs: 4_000, longestGraceMs: 600_000, bootLimitMs: 24 * 3_600_000 };
+const TIMES = {
+  initMs: 1_000,
+  catchUpMs: 4_000,
+  recoverMs: 600_000,
+  longestGraceMs: 600_000,
+  bootLimitMs: 24 * 3_600_000,
+};
 
 /** The state that `lib/flavors/cluster/state.sh` keeps on a machine. Plain JSON. */
 interface NodeState {
   readonly path: string;
   readonly address: string;
   readonly volume: string | undefined;
-  stage: 'booting' | 'waiting' | 'starting' | 'started';
+  stage: 'booting' | 'held' | 'waiting' | 'starting' | 'started';
   /** Its group had `Quorum: leader` at its launch. */
   readonly hasLeader?: boolean;
+  /** Another member's volume had newer data at its launch. */
+  readonly isStale?: boolean;
+  release?: string | undefined;
   isAdmitted?: true;
   origin?: 'founding' | 'admitted' | 'returned';
   cluster?: string;
   graceUntil?: number;
   abandoned?: string;
 }
+
+const isWaiting = (stage: NodeState['stage']): boolean => stage === 'held' || stage === 'waiting';
+
+/** `is_held` of the boot script. */
+const holds = (node: NodeState): boolean => {
+  if (!node.isStale || node.release !== undefined) return false;
+  node.stage = 'held';
+  return true;
+};
 
 const seatOf = (path: string, address: string): string =>
   `${path}/ids/${address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)}`;
@@ -60,8 +78,12 @@ export const clusterModel = (
     site.changed();
   };
 
+  const hasOldData = ({ volume = '', stage }: NodeState): boolean =>
+    isWaiting(stage) && /^left$|:/.test(marks[volume] ?? '');
+
   /** `may_start` of the boot script. */
   const originOf = async (machine: Machine, node: NodeState, peers: readonly string[]) => {
+    if (node.release === 'chosen') return 'returned';
     const parameters = site.parameters(machine);
     const { path, address, volume = '' } = node;
     const mark = marks[volume] ?? '';
@@ -71,7 +93,8 @@ export const clusterModel = (
       (await parameters.get(`${path}/first`)) === machine.id;
     const named = await parameters.get(`${path}/cluster`);
     if (named === undefined) {
-      node.stage = 'booting';
+      if (holds(node)) return undefined;
+      node.stage = mark === 'left' ? 'waiting' : 'booting';
       if (mark.includes(':')) {
         await isFirst();
         await parameters.create(`${path}/cluster`, mark.split(':')[0] ?? '');
@@ -82,7 +105,8 @@ export const clusterModel = (
     const [cluster = '', ...founders] = named.split(',');
     node.cluster = cluster;
     const seat = await parameters.get(seatOf(path, address));
-    if (mark.startsWith(`${cluster}:`) && (seat ?? mark) === mark) return 'returned';
+    if (mark.startsWith(`${cluster}:`) && (seat ?? mark) === mark)
+      return holds(node) ? undefined : 'returned';
     const isFree = !seat?.startsWith(`${cluster}:`) || seat.endsWith(`:${machine.id}`);
     if (!node.isAdmitted && !(mayFound && isFree && founders.includes(address))) {
       node.stage = 'waiting';
@@ -96,9 +120,12 @@ export const clusterModel = (
     const { machine, isUnderWay } = run;
     const { clock } = site;
     const since = clock.now();
+    let { release } = node;
+    const hasCommand = () => node.isAdmitted || node.release !== release;
     await retryBoot(site, run, TIMES.bootLimitMs, async () => {
-      for (let waits = 0; waits < 9 && node.stage === 'waiting' && !node.isAdmitted; waits++)
+      for (let waits = 0; waits < 9 && isWaiting(node.stage) && !hasCommand(); waits++)
         await clock.sleep(1_000);
+      ({ release } = node);
       const origin = isUnderWay() ? await originOf(machine, node, peers) : undefined;
       if (origin === undefined) return 'again';
       const graceUntil = clock.now() + Math.min(clock.now() - since, TIMES.longestGraceMs);
@@ -176,6 +203,7 @@ export const clusterModel = (
         address,
         volume: volumeUnder(disks, DataDir),
         hasLeader: Quorum === 'leader',
+        isStale: run.software.settings.Stale !== undefined,
         stage: 'booting',
       };
       await start(run, nodes[id], peers);
@@ -194,7 +222,11 @@ export const clusterModel = (
   const look: AnswerDocument = ({ id, address }, { Established = '' }) => {
     const hasVoted = nodes[id]?.origin === 'returned' || Established.split(' ').includes(address);
     const role = hasVoted ? 'voter' : 'learner';
-    return withData(stageAndList(id), nodes[id]?.stage === 'started' ? role : 'none');
+    const node = nodes[id];
+    if (node?.stage === 'started') return withData(stageAndList(id), role);
+    const waiting = site.isUp(id) ? node : undefined;
+    const stderr = waiting?.stage === 'held' && waiting.release === undefined ? 'holdfast: held\n' : '';
+    return withData({ ...stageAndList(id), stderr }, waiting && hasOldData(waiting) ? 'stale' : 'none');
   };
 
   const listOf = (id: string) => {
@@ -210,9 +242,10 @@ export const clusterModel = (
 
   const stageAndList = (id: string) => {
     const { stage = 'booting', origin = '', isAdmitted, graceUntil = 0, abandoned = '' } = nodes[id] ?? {};
-    if (stage === 'waiting' && !site.isUp(id)) return said(['stage booting', 'grace 0']);
+    if (isWaiting(stage) && !site.isUp(id)) return said(['stage booting', 'grace 0']);
     if (stage === 'waiting' && isAdmitted) return said(['stage starting', 'grace 1']);
-    const head = [`stage ${stage} ${origin}`, `grace ${Number(site.clock.now() < graceUntil)}`];
+    const detail = nodes[id] && hasOldData(nodes[id]) ? 'old' : origin;
+    const head = [`stage ${stage} ${detail}`, `grace ${Number(site.clock.now() < graceUntil)}`];
     if (stage !== 'started') return said(head);
     const { isServing } = nodes[id]?.hasLeader ? led : world;
     const Members = nodes[id]?.hasLeader ? led.list(id) : listOf(id);
@@ -222,6 +255,7 @@ export const clusterModel = (
       `exit ${Number(!isServing(id))}`,
       'error Members was not run: the local cloud simulates the cluster',
       `output ${isServing(id) ? JSON.stringify({ Quorum: Members !== undefined, Members }) : ''}`,
+      `stale ${Number(['stale', 'chosen'].includes(nodes[id]?.release ?? ''))}`,
     ]);
   };
 
@@ -264,17 +298,30 @@ export const clusterModel = (
     const parameters = site.parameters(machine);
     await parameters.put(`${node.path}/cluster`, cluster, 'String');
     await parameters.put(seatOf(node.path, node.address), `${cluster}:survivor`, 'String');
-    Object.assign(node, { origin: 'returned', cluster, abandoned });
+    Object.assign(node, { origin: 'returned', release: undefined, cluster, abandoned });
     markData(node, `${cluster}:survivor`);
     return DONE;
+  };
+
+  /** `start_survivor` of the document, and then the recovery. */
+  const recoverWaiting = async (machine: Machine, node: NodeState, abandoned: string) => {
+    node.release = 'chosen';
+    const until = site.clock.now() + TIMES.recoverMs;
+    while (node.stage !== 'started' && site.isUp(machine.id) && site.clock.now() < until)
+      await site.clock.sleep(1_000);
+    if (node.stage !== 'started') return refused(1, 'Recover was not run, because Init has not succeeded');
+    await site.parameters(machine).create(`${node.path}/first`, machine.id);
+    return recover(machine, node, abandoned);
   };
 
   const act: AnswerDocument = (machine, { Action, Names = '', Subjects = '', Peers = '' }) => {
     const node = nodes[machine.id];
     if (Action === 'Admit' && node !== undefined) {
-      node.isAdmitted = true;
+      if (Subjects === '') node.isAdmitted = true;
+      else node.release ??= Subjects;
       return DONE;
     }
+    if (Action === 'Recover' && node && hasOldData(node)) return recoverWaiting(machine, node, Subjects);
     if (node?.stage !== 'started')
       return Action === 'Leave' || Action === 'Stop'
         ? DONE

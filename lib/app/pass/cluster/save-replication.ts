@@ -1,8 +1,11 @@
+import { type CurrentMembers, withRedundancy } from '../../../core/cluster/current-members.js';
 import { isPresent } from '../../../core/member/instance.js';
+import { declaredSize } from '../../../core/spec/group-spec.js';
+import { recencyOf, volumeNameOf, withNewest } from '../../../core/volumes/newest-data.js';
 import { type PassState, saveEvents, saveGroup } from '../pass-state.js';
 
 /**
- * Stores which members are current and which are copying, by the member list that this pass has just read. The set is written before
+ * Stores which members and volumes are current and which members are copying, by the member list that this pass has just read. The set is written before
  * the pass admits or terminates a member, so that a crash cannot leave a lost copy on record as current.
  */
 export const saveReplication = async (state: PassState): Promise<void> => {
@@ -14,7 +17,38 @@ export const saveReplication = async (state: PassState): Promise<void> => {
   }
   if (cluster?.kind !== 'read') return;
   const { current, copies = {} } = cluster;
-  if (current !== undefined && current.version !== group.status.current?.version)
-    await saveGroup(state, { status: { ...group.status, current } }, false);
+  if (current !== undefined) await saveCurrent(state, current);
   await saveEvents(state, (record) => isPresent(record) && { kind: 'copy-listed', state: copies[record.id] });
+};
+
+const saveCurrent = async (state: PassState, listed: CurrentMembers): Promise<void> => {
+  const { group, revision, records, runtime } = state;
+  const { status, volumes: known = [], watch } = group;
+  const now = runtime.clock.now();
+  const hadSeveral =
+    known.filter((it) => recencyOf(it) > 0 && it.name === dataVolumeName(state)).length > 1 ||
+    records.filter((it) => isPresent(it) && it.everHealthy).length > 1;
+  const declared = declaredSize(revision.spec.allocation);
+  const current = withRedundancy(status.current, listed, { declared, hadSeveral }, now);
+  const isManaged = watch === 'watched' || watch === 'destroying';
+  const volumes = isManaged ? withNewest(known, volumesOf(state, current), now) : undefined;
+  const isSame =
+    current.version === status.current?.version && current.aloneSince === status.current.aloneSince;
+  if (isSame && volumes === undefined) return;
+  await saveGroup(state, { status: { ...status, current }, ...(volumes && { volumes }) }, false);
+};
+
+const dataVolumeName = ({ runtime, revision }: PassState): string | undefined => {
+  const { plugin, properties } = revision.spec.flavor;
+  return volumeNameOf(revision, runtime.flavors.find(plugin)?.dataFolder?.(properties) ?? '');
+};
+
+/** The volumes on which these members keep their data. */
+const volumesOf = (state: PassState, { members }: CurrentMembers) => {
+  const attached = state.records.flatMap(({ id, logicalId = '', disks }) =>
+    members[logicalId] === id && disks?.since !== undefined ? (disks.volumes ?? []) : [],
+  );
+  return (state.group.volumes ?? [])
+    .filter(({ id, name }) => attached.includes(id) && name === dataVolumeName(state))
+    .map(({ id }) => id);
 };

@@ -4,10 +4,11 @@ import { applyReported } from '../../../core/member/reported.js';
 import type { Wake } from '../../../ports/outbox.js';
 import { provedByChecks } from '../../health/check-health.js';
 import { viewWhenAllEnded } from '../../health/ended-cluster.js';
+import { heldIn } from '../../health/node-notes.js';
 import { publishEvents } from '../../publish-events.js';
 import { endAside } from '../aside/end-aside.js';
 import { markStandby } from '../aside/stand-by.js';
-import { admitMember } from '../cluster/admit-member.js';
+import { admitMember, releaseMembers } from '../cluster/admit-member.js';
 import { watchFounding } from '../cluster/cluster-place.js';
 import { saveDiskFaults } from '../cluster/disk-faults.js';
 import { saveReplication } from '../cluster/save-replication.js';
@@ -124,6 +125,7 @@ export const checkAllHealth = async (state: PassState): Promise<void> => {
   state.records = [...probed.records, ...state.records.filter((record) => !isAsked(record))];
   state.impaired = probed.impaired;
   state.unregistered = probed.unregistered;
+  state.held = heldIn(probed.notes);
   state.certificates = probed.certificates;
   const { runtime, revision, records, group } = state;
   state.cluster = await viewWhenAllEnded(runtime, revision, records, probed, group);
@@ -132,6 +134,7 @@ export const checkAllHealth = async (state: PassState): Promise<void> => {
   await saveRecords(state, probed.changed);
   await saveDiskFaults(state, probed.notes);
   await saveReplication(state);
+  await releaseMembers(state);
   await tidyCluster(state);
   await admitMember(state);
   await watchFounding(state);

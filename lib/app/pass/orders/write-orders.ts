@@ -202,7 +202,15 @@ const storeRequest = async (
 ): Promise<StoredRequest> => {
   const { tagged, ofOrder } = await chooseTags(state, revision);
   const whole = await completePins(state.runtime, tagged, slot);
-  const request = renderLaunch(state.runtime, whole, slot, state.group.volumes, warm, instanceType);
+  const request = renderLaunch(
+    state.runtime,
+    whole,
+    slot,
+    state.group.volumes,
+    warm,
+    instanceType,
+    state.revision,
+  );
   const hash = launchHash(contentHash(request));
   await state.runtime.store.putLaunch(state.group.id, hash, request);
   return { launch: hash, ...ofOrder };

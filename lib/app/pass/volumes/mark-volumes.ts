@@ -2,6 +2,7 @@ import type { Instant } from '../../../core/base/ids.js';
 import { runsOn } from '../../../core/cluster/cluster.js';
 import { type InstanceRecord, isPresent, wasHealthy } from '../../../core/member/instance.js';
 import { MOUNTED_WITHIN_MS } from '../../../core/volumes/disks.js';
+import { recencyOf, withoutRecency } from '../../../core/volumes/newest-data.js';
 import type { VolumeRecord } from '../../../core/volumes/volume.js';
 import { type PassState, saveGroup } from '../pass-state.js';
 
@@ -9,6 +10,15 @@ import { type PassState, saveGroup } from '../pass-state.js';
 export const markVolumes = async (state: PassState): Promise<void> => {
   await markFormatted(state);
   await markCurrent(state);
+  await dropRecency(state);
+};
+
+/** Once no check follows the leader, the record of the newest data could hold back the member that has it. */
+const dropRecency = async (state: PassState): Promise<void> => {
+  const { watch, volumes = [] } = state.group;
+  const isFollowed = state.revision.quorum?.leader !== undefined && watch !== 'freeing' && watch !== 'free';
+  if (!isFollowed && volumes.some((volume) => recencyOf(volume) > 0))
+    await saveGroup(state, { volumes: volumes.map(withoutRecency) }, false);
 };
 
 /** Clears `blank` once a healthy member has formatted the volume. From then on, a disk that reads as zeros has lost its data. */
