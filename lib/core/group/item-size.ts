@@ -85,6 +85,7 @@ const TEXTS = [
   'retains',
   'blocked',
   'heldBy',
+  'heldByGroup',
   'waitsFor',
   'wrong',
   'byHand',

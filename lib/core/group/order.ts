@@ -47,6 +47,8 @@ export interface LaunchOrder {
   readonly spotFull?: true;
   /** A description of what holds the pet's address. The order waits until the address is free. */
   readonly heldBy?: string;
+  /** The group of the instance that holds the address. */
+  readonly heldByGroup?: string;
   /** Set before the call to an instance plugin. */
   readonly sent?: SentLaunch;
   /** The order's event has been written. */

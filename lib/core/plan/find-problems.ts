@@ -5,6 +5,7 @@ import type { Problem, ProblemName } from '../state/problem.js';
 import type { Wait } from '../wait.js';
 import { zoneProblem } from '../zones/zone-problem.js';
 import { diskProblems } from './disk-problems.js';
+import { addressKey } from './launch/address-holder.js';
 import { launchesFailing, launchOptionFailing } from './launch/launch-problems.js';
 import { duplicatesIn } from './launch/never-listed.js';
 import { noVerdict } from './patience.js';
@@ -67,7 +68,12 @@ const noMajority: Finder = (situation) => {
 
 const addressInUse: Finder = (situation) => {
   const held = launchOrders(situation).flatMap(({ heldBy }) => heldBy ?? []);
-  return held.length === 0 ? undefined : { name: 'address in use', why: held.sort().join('; ') };
+  if (held.length === 0) return undefined;
+  const [resource] = launchOrders(situation)
+    .flatMap(({ heldByGroup }) => heldByGroup ?? [])
+    .sort();
+  const cause = { kind: 'address-in-use', resource, key: addressKey(situation.revision) } as const;
+  return { name: 'address in use', why: held.sort().join('; '), cause };
 };
 
 const repairBlocked: Finder = (situation) => {

@@ -1,5 +1,6 @@
 import { groupEvent } from '../../../core/group/group-event.js';
 import type { LaunchOrder, Order } from '../../../core/group/order.js';
+import { GROUP_TAG } from '../../../core/member/tags.js';
 import { holderText } from '../../../core/plan/launch/address-holder.js';
 import { publishEvents } from '../../publish-events.js';
 import { type PassState, saveGroup } from '../pass-state.js';
@@ -29,20 +30,23 @@ export const nameHolders = async (state: PassState, waiting: readonly LaunchOrde
       );
       // An instance that is shutting down is not found, and releases the address soon.
       if (holder === undefined && !isLate(order)) return [];
-      return [[order.id, holderText(order.slot, interfaces[order.slot ?? ''], holder)] as const];
+      const heldBy = holderText(order.slot, interfaces[order.slot ?? ''], holder);
+      return [[order.id, { heldBy, heldByGroup: holder?.tags[GROUP_TAG] }] as const];
     }),
   );
-  const news = asked.filter((order) => named.has(order.id) && order.heldBy !== named.get(order.id));
+  const news = asked.filter((order) => named.has(order.id) && order.heldBy !== named.get(order.id)?.heldBy);
   if (news.length === 0) return;
   const orders = state.group.orders.map((order): Order => {
-    const heldBy = named.get(order.id);
-    return order.kind === 'launch' && heldBy !== undefined ? { ...order, heldBy } : order;
+    const held = named.get(order.id);
+    return order.kind === 'launch' && held !== undefined ? { ...order, ...held } : order;
   });
   await saveGroup(state, { orders }, false);
   await publishEvents(
     state.runtime,
     news.map((order) =>
-      groupEvent(now, 'launch.waiting', state.group.id, named.get(order.id) ?? '', { what: order.id }),
+      groupEvent(now, 'launch.waiting', state.group.id, named.get(order.id)?.heldBy ?? '', {
+        what: order.id,
+      }),
     ),
   );
 };

@@ -1,9 +1,10 @@
 import type { LogicalId } from '../../base/ids.js';
 import type { InstanceDescription } from '../../member/instance.js';
 import { GROUP_TAG } from '../../member/tags.js';
+import type { Revision } from '../../spec/group-spec.js';
 import type { NetworkInterface } from '../../spec/network-interface.js';
 
-/** Says what holds a pet's address or network interface, and how to release it. No `holder`: it is no instance. */
+/** Says what holds a pet's address or network interface, and what to do. It never advises terminating a group's member. Without `holder`, no instance has it. */
 export const holderText = (
   slot: LogicalId | undefined,
   own: NetworkInterface | undefined,
@@ -17,6 +18,10 @@ export const holderText = (
     return `${what} is in use ${by}, or ${fix}`;
   }
   const { [GROUP_TAG]: group, Name: name } = holder.tags;
-  const whose = group === undefined ? name && ` ("${name}")` : ` of group "${group}"`;
-  return `${what} is in use by ${holder.id}${whose ?? ''}: terminate that, or ${fix}`;
+  if (group !== undefined) return `${what} is in use by ${holder.id} of group "${group}": ${fix}`;
+  return `${what} is in use by ${holder.id}${name ? ` ("${name}")` : ''}: terminate that, or ${fix}`;
 };
+
+/** The key of the document that declares the addresses of a group's pets. */
+export const addressKey = ({ interfaces }: Pick<Revision, 'interfaces'>): string =>
+  interfaces === undefined ? 'Allocation.LogicalIDs' : 'Instance.Properties.NetworkInterfaceIds';

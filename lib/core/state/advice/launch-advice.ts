@@ -165,8 +165,15 @@ export const LAUNCH_ADVICE: Advice<LaunchCause> = {
     ),
   ],
   'address-in-use': (it) => [
-    change('address', 'release the address from the instance or network interface that has it'),
-    edit(it, 'Allocation.LogicalIDs', 'choose a free address'),
+    // The resource is the group whose member has the address, and that member may hold data.
+    it.resource === undefined &&
+      change('address', 'release the address from the instance or network interface that has it'),
+    edit(it, it.key ?? 'Allocation.LogicalIDs', 'choose a free address'),
+    it.resource !== undefined &&
+      run(
+        `group unwatch ${it.group}`,
+        `ends the conflict with group "${it.resource}" and terminates nothing, if ${it.group} was declared by mistake`,
+      ),
   ],
   'no-subnet': (it) => [
     edit(it, SUBNETS, `add a subnet that fits the address and the volumes of ${it.resource}`),

@@ -11,6 +11,7 @@ afterEach(() => plane.stop());
 it('names the holder of the address that a pet waits for, once, and launches the pet when the address is free', async () => {
   await plane.api('Group.CommitGroup', { Spec: pets('holder', ['10.0.1.70']) });
   await plane.until('the holder runs', async () => plane.members('holder').length === 1);
+  await plane.api('Group.Unwatch', { ID: 'holder' });
   await plane.api('Group.CommitGroup', { Spec: pets('late', ['10.0.1.70', '10.0.1.71']) });
   const waiting = async () => {
     const { OpenOrders } = await plane.api('Group.DescribeGroup', { ID: 'late' });
@@ -24,6 +25,12 @@ it('names the holder of the address that a pet waits for, once, and launches the
   const { Events } = await plane.api('Group.Events', { ID: 'late' });
   const told = Events.filter(({ Event }) => Event === 'launch.waiting');
   expect(told.map(({ Reason }) => Reason)).toEqual([expect.stringContaining(said)]);
-  await plane.api('Group.Destroy', { ID: 'holder' });
+  const { State } = await plane.api('Group.DescribeGroup', { ID: 'late' });
+  expect(State?.Cause).not.toContain('terminate');
+  expect(State?.Problems[0]?.Steps?.map(({ Command }) => Command)).toEqual([
+    'holdfast group edit late',
+    'holdfast group unwatch late',
+  ]);
+  plane.cloud.ec2.others.terminate(holder ?? '');
   await plane.until('it launches', async () => plane.members('late').length === 2);
 });
