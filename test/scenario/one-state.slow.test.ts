@@ -112,7 +112,9 @@ describe('every view of a group agrees with the others and with the cloud', () =
     async (world) => {
       await world.commit(pets('other', ['10.0.1.20']));
       await world.settle('other');
-      const [holder] = idsOf(world, 'other');
+      const [holder = ''] = idsOf(world, 'other');
+      await world.api('Group.Unwatch', { ID: 'other' });
+      await world.advance(60);
       const views = comparingViews(world, 'db');
       const Volumes = { data: { Mount: '/data', Ebs: { VolumeSize: 100 } } };
       const db = pets('db', ['10.0.1.20', '10.0.1.21'], { instance: { Volumes } });
@@ -124,7 +126,7 @@ describe('every view of a group agrees with the others and with the cloud', () =
       await views.until('address in use');
       expect(world.now() - committedAt).toBeLessThan(30_000);
       expect((await views.cli('group wait db --timeout 2s')).err).toContain(taken);
-      await world.api('Group.Destroy', { ID: 'other' });
+      world.others.terminate(holder);
       await views.until('converged');
       expect((await world.commit(db)).Plan).toBe('Noop');
 

@@ -1,5 +1,6 @@
 import type { Issue } from '../../core/base/issue.js';
 import type { Runtime } from '../runtime.js';
+import { claimIssues } from './check/check-claims.js';
 import { clusterPluginIssues } from './check/check-cluster-plugin.js';
 import { clusterSizeIssues, type Planned } from './check/check-cluster-size.js';
 import { roomIssues } from './commit-change.js';
@@ -10,7 +11,12 @@ import type { Proposal } from './propose-commit.js';
 type JointCheck = (runtime: Runtime, planned: readonly Planned[]) => Promise<readonly Issue[]>;
 
 /** The checks that judge all groups of a commit together, since one group may shrink to let another grow. */
-const JOINT_CHECKS: readonly JointCheck[] = [clusterSizeIssues, clusterPluginIssues, limitIssues];
+const JOINT_CHECKS: readonly JointCheck[] = [
+  clusterSizeIssues,
+  clusterPluginIssues,
+  limitIssues,
+  claimIssues,
+];
 
 /** The refusals of one group: those of `CHECKS`, and a lack of room in its item. They apply before every write. */
 export const groupIssues = (

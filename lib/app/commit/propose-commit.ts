@@ -28,6 +28,8 @@ export interface Proposal {
   /** InfraKit's plan string, then lines of our own. */
   readonly plan: string;
   readonly changed: boolean;
+  /** The commit rolls back the group, or its stack. */
+  readonly isRollback: boolean;
   /** Outdated members are replaced from now on. */
   readonly rolls: boolean;
   /** The commit uses newly resolved aliases instead of the pinned values. */
@@ -74,6 +76,7 @@ const proposalOf = (
     adoption,
     plan: [...withHeadline(commit.headline, says, changed), ...warnings].join('\n'),
     changed,
+    isRollback: commit.origin.name === 'rollback' || 'remaining' in (commit.origin.stack ?? {}),
     rolls: before !== undefined && commit.rollsAnew,
     fallbackLimit: commit.fallback?.limit,
     looksUp: !commit.isPinned,

@@ -11,6 +11,7 @@ const READ_AT_ONCE = 16;
 export interface Planned {
   readonly before: Revision | undefined;
   readonly revision: Revision;
+  readonly isRollback?: boolean;
 }
 
 /**

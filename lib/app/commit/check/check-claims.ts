@@ -1,0 +1,79 @@
+import { isTransient } from '../../../core/base/errors.js';
+import type { GroupId } from '../../../core/base/ids.js';
+import { mapInFlight } from '../../../core/base/in-flight.js';
+import { isIpv4 } from '../../../core/base/ip-range.js';
+import type { Issue } from '../../../core/base/issue.js';
+import { addressKey } from '../../../core/plan/launch/address-holder.js';
+import { poolsForSlot } from '../../../core/plan/placement.js';
+import type { Revision } from '../../../core/spec/group-spec.js';
+import { quoted } from '../../../core/text/schema-issues.js';
+import { loadRevision } from '../../load-revision.js';
+import type { Runtime } from '../../runtime.js';
+import type { Planned } from './check-cluster-size.js';
+
+const READS_AT_ONCE = 25;
+
+/**
+ * Refuses a commit that newly makes two watched groups declare one network interface, or one address in one subnet. They would
+ * compete for it at every replacement. A rollback is never refused.
+ */
+export const claimIssues = async (
+  runtime: Runtime,
+  planned: readonly Planned[],
+): Promise<readonly Issue[]> => {
+  const claiming = planned.flatMap(({ before, revision, isRollback }) => {
+    const known = before && claimsOf(before);
+    const added = [...claimsOf(revision)].filter(([address]) => !known?.has(address));
+    return isRollback || added.length === 0 ? [] : [{ revision, added }];
+  });
+  if (claiming.length === 0) return [];
+  const owners = new Map<string, readonly GroupId[]>();
+  for (const revision of [...(await otherRevisions(runtime, planned)), ...planned.map((it) => it.revision)])
+    for (const address of claimsOf(revision).keys())
+      owners.set(address, [...(owners.get(address) ?? []).slice(0, 1), revision.spec.id]);
+  return claiming.flatMap(({ revision, added }) => {
+    const { id } = revision.spec;
+    const [first, ...more] = added.flatMap(([address, text]) => {
+      const other = owners.get(address)?.find((owner) => owner !== id);
+      return other === undefined ? [] : [`${text} is also declared by group ${quoted(other)}`];
+    });
+    if (first === undefined) return [];
+    const message = `${first}${more.length === 0 ? '' : ` (and ${more.length} more)`}: choose another. A new ID creates a second group, and does not rename the first`;
+    return [{ path: `groups.${id}.Properties.${addressKey(revision)}`, message }];
+  });
+};
+
+/** Describes what a group's pets need for themselves, by subnet and address. An interface is identified by its primary address. */
+const claimsOf = (revision: Revision): ReadonlyMap<string, string> => {
+  const { allocation } = revision.spec;
+  const claims = new Map<string, string>();
+  for (const slot of allocation.kind === 'size' ? [] : allocation.logicalIds) {
+    const own = revision.interfaces?.[slot];
+    if (own !== undefined)
+      claims.set(`${own.subnet} ${own.address}`, `network interface ${own.id} (${own.address})`);
+    else if (isIpv4(slot))
+      for (const { subnet } of poolsForSlot(slot, revision))
+        if (subnet !== undefined) claims.set(`${subnet} ${slot}`, `address ${slot} in ${subnet}`);
+  }
+  return claims;
+};
+
+/** The index does not say which groups have pets, so each is read. A group whose data is unreadable blocks no other group's commit. */
+const otherRevisions = async (
+  runtime: Runtime,
+  planned: readonly Planned[],
+): Promise<readonly Revision[]> => {
+  const own = new Set(planned.map(({ revision }) => revision.spec.id));
+  const others = (await runtime.store.list()).filter(({ id }) => !own.has(id));
+  const revisions = await mapInFlight(READS_AT_ONCE, others, async ({ id }) => {
+    try {
+      const record = await runtime.store.read(id);
+      return record?.watch === 'watched' ? [await loadRevision(runtime, record)] : [];
+    } catch (error) {
+      if (isTransient(error)) throw error;
+      runtime.log.warn('the addresses of a group were not read', { group: id, error: String(error) });
+      return [];
+    }
+  });
+  return revisions.flat();
+};
