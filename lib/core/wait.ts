@@ -101,8 +101,8 @@ export interface Blocker {
   readonly volumes?: readonly string[];
 }
 
-/** Where a stand-in is launched: within the ceiling, beyond it, or as the one extra instance of a Spot exchange. */
-export type StandIn = 'surge' | 'beyond' | 'exchange';
+/** Where a stand-in is launched: within the ceiling, or beyond it. */
+export type StandIn = 'surge' | 'beyond';
 
 /** Work that a plan leaves undone. */
 export interface Wait extends Blocker {

@@ -6,7 +6,7 @@ import { declaredSize } from '../spec/group-spec.js';
 import type { MemberCounts } from '../state/member-counts.js';
 import { duplicatesIn } from './launch/never-listed.js';
 import { hasDeclaredPlace, inBucket, launchOrders, type Situation, sizeOf, staying } from './situation.js';
-import { isExchanging } from './spot/spot-stand-ins.js';
+import { isExchanging } from './spot/spot-exchange.js';
 
 /** Compares the members with the spec. A difference that a rollout explains is no divergence: the rollout has its own alarm. */
 export const countsOf = (situation: Situation, { instances, healthy, upToDate }: MemberCounts): Counts => {

@@ -14,7 +14,6 @@ import type { Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
 import { countMembers } from '../state/count-members.js';
 import { deferred, launchWait, quiet, type Wait } from '../wait.js';
-import { zoneStandIns } from '../zones/zone-stand-ins.js';
 import { countsOf, protectedSurplus, standingPets } from './divergence.js';
 import { findProblems, isEvacuating } from './find-problems.js';
 import { heldBack } from './holding.js';
@@ -213,7 +212,7 @@ const decide = (situation: Situation): Removals & { readonly needsLaunch?: boole
   const instancesOf = (kind: 'destroy' | 'stand-by') =>
     new Set(removals.actions.flatMap((action) => (action.kind === kind ? [action.instance] : [])));
   const after = afterRemovals(situation, instancesOf('destroy'), instancesOf('stand-by'));
-  const launches = planLaunches(after, [...removals.waits, ...zoneStandIns(after)]);
+  const launches = planLaunches(after, removals.replacements);
   const disks = planVolumes(after);
   return {
     actions: [...removals.actions, ...launches.actions],

@@ -120,9 +120,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'launch one more than the maximum size',
     file: 'lib/core/plan/launch/plan-launches.ts',
-    find: 'Math.min(size + standIns - filled, ceiling - alive),',
-    replace:
-      'Math.min(size + standIns - filled, situation.budget.ceiling - alive) + (filled < size ? 1 : 0),',
+    find: 'Math.min(size + standIns.length - filled, room),',
+    replace: 'Math.min(size + standIns.length - filled, room) + (filled < size ? 1 : 0),',
     rule: 'ceiling',
     seed: 1,
   },
@@ -285,7 +284,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'launch no stand-in before an interrupted instance is gone',
-    file: 'lib/core/plan/launch/plan-launches.ts',
+    file: 'lib/core/plan/headcount.ts',
     find: "inBucket(situation, 'leaving').filter((entry) => !isDisplaced(situation, entry)).length",
     replace:
       "inBucket(situation, 'leaving').filter((entry) => entry || isDisplaced(situation, entry)).length",

@@ -3,9 +3,9 @@ import type { Mutant } from './index.js';
 export const KEYS_MUTANTS: readonly Mutant[] = [
   {
     name: 'launch no stand-ins for a failing zone',
-    file: 'lib/core/zones/zone-stand-ins.ts',
-    find: 'if (!replaced?.size) return [];',
-    replace: 'if (!replaced?.size || replaced.size > 0) return [];',
+    file: 'lib/core/plan/headcount.ts',
+    find: 'failingZone?.replaced.has(id)',
+    replace: 'false',
     rule: 'outage',
     seed: 25,
     series: 'keys',

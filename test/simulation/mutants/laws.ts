@@ -22,8 +22,8 @@ export const LAW_MUTANTS: readonly Mutant[] = [
   {
     name: 'drop the wait of a member behind a gate',
     file: 'lib/core/plan/remove/plan-removals.ts',
-    find: "if (!begun.has(entry) || standIn === 'exchange')",
-    replace: "if (closed[at] === undefined && (!begun.has(entry) || standIn === 'exchange'))",
+    find: 'if (isFirst) held',
+    replace: 'if (closed[at] === undefined && isFirst) held',
     rule: 'accounted',
     series: 'mixed',
     seed: 1,

@@ -60,7 +60,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'scale in without steps',
-    file: 'lib/core/plan/remove/surplus.ts',
+    file: 'lib/core/plan/remove/scale-in-pace.ts',
     find: 'if (spec.scaling === undefined) return',
     replace: 'if (spec) return',
     rule: 'step',

@@ -1,13 +1,13 @@
-import type { InstanceId, LogicalId } from '../../base/ids.js';
+import type { LogicalId } from '../../base/ids.js';
 import { terminatesInstance } from '../../group/order.js';
-import type { Classified } from '../../member/classify.js';
-import { isInterrupted } from '../../member/standing.js';
 import type { Action, VolumeAction } from '../../plan.js';
 import { returningPlaces } from '../../volumes/returning.js';
-import { type Blocker, blocked, deferred, launchWait, quiet, type StandIn, type Wait } from '../../wait.js';
+import { type Blocker, blocked, deferred, launchWait, quiet, type Wait } from '../../wait.js';
 import { disksForSlot, newVolume } from '../disks-for-slot.js';
+import { headcount } from '../headcount.js';
 import { needsOneMore } from '../leader-quorum.js';
 import { poolsForSlot } from '../placement.js';
+import type { Replacements } from '../replacements.js';
 import {
   hasDeclaredPlace,
   inBucket,
@@ -18,7 +18,7 @@ import {
   sizeOf,
   staying,
 } from '../situation.js';
-import { exchangeOf, interruptionNote } from '../spot/spot-stand-ins.js';
+import { interruptionNote } from '../spot/interruptions.js';
 import { placeOf } from './candidate.js';
 import { type PoolChooser, poolChooser } from './choose-pools.js';
 import { countOf, heldByCluster, withDataFirst } from './held-by-cluster.js';
@@ -32,10 +32,13 @@ import { launchesBlocker } from './never-listed.js';
 const MAX_PER_ORDER = 100;
 const MAX_OPEN_ORDERS = 10;
 
-/** Fills empty places, cattle by number and pets by name, as far as back-off, breaker, ceiling and capacity allow. `removals` may need stand-ins. */
-export const planLaunches = (situation: Situation, removals: readonly Wait[]): PartialPlan => {
+/** Fills empty places, cattle by number and pets by name, as far as back-off, breaker, ceiling and capacity allow. */
+export const planLaunches = (situation: Situation, replacements: Replacements): PartialPlan => {
   const isCattle = situation.spec.allocation.kind === 'size';
-  const part = heldByCluster(situation, isCattle ? launchCattle(situation, removals) : launchPets(situation));
+  const part = heldByCluster(
+    situation,
+    isCattle ? launchCattle(situation, replacements) : launchPets(situation),
+  );
   if (situation.launchesBlocked !== undefined && part.actions.length > 0) {
     const refused = launchWait(countOf(part.actions), launchesBlocker(situation.observed));
     return { ...part, actions: [], waits: [...part.waits, refused] };
@@ -51,33 +54,15 @@ export const planLaunches = (situation: Situation, removals: readonly Wait[]): P
   };
 };
 
-/**
- * A place is free again when EC2 shows shutting-down. Until then its instance counts against the ceiling, unless EC2 has announced its
- * interruption: then the stand-in is launched first.
- */
-const launchCattle = (situation: Situation, removals: readonly Wait[]): PartialPlan => {
-  const awaiting = (kind: StandIn) =>
-    new Set(removals.flatMap(({ standIn, work }) => (standIn === kind ? (work.instances ?? []) : [])));
-  const moving = awaiting('beyond');
-  const exchange = awaiting('exchange').size === 0 ? undefined : exchangeOf(situation);
+const launchCattle = (situation: Situation, replacements: Replacements): PartialPlan => {
+  const { present, filled, replaced, ceiling, room, drained } = headcount(situation, replacements);
   const size = sizeOf(situation);
-  const present = staying(situation).length;
-  const filled = present + onOrder(situation);
-  const alive =
-    filled + inBucket(situation, 'leaving').filter((entry) => !isDisplaced(situation, entry)).length;
-  // A Spot exchange needs no `MaxSurge`: one extra instance runs until it has taken over.
-  const ceiling =
-    Math.max(situation.budget.ceiling, exchange === undefined ? 0 : size + 1) +
-    moving.size +
-    refusedStandIns(situation);
-  const replaced = new Set([...awaiting('surge'), ...moving]);
-  const standIns = replaced.size + (exchange === undefined ? 0 : 1);
-  const repairs = removals.filter(
-    ({ standIn, work }) => standIn === 'surge' && work.cause === 'repair',
-  ).length;
+  const standIns = [...replaced.values()];
+  const moving = standIns.filter((it) => it.room === 'beyond' && it.cause !== 'spot-exchange').length;
+  const repairs = standIns.filter(({ cause }) => cause === 'repair').length;
   const wanted = Math.max(
-    Math.min(size + standIns - filled, ceiling - alive),
-    Math.min(size + repairs - filled, ceiling - alive + outOfService(situation)),
+    Math.min(size + standIns.length - filled, room),
+    Math.min(size + repairs - filled, room + drained),
   );
   const crowded = size - filled - Math.max(0, wanted);
   const why = `at most ${ceiling} may run, including those that are leaving`;
@@ -85,7 +70,7 @@ const launchCattle = (situation: Situation, removals: readonly Wait[]): PartialP
   if (wanted <= 0) return { actions: [], waits };
   // While the breaker is open, only members whose termination EC2 has confirmed are replaced.
   const provable = Math.max(0, wanted - (situation.breaker.holding ? unproved(situation).length : 0));
-  const urgent = moving.size === 0 ? 0 : Math.max(0, moving.size - freedForDeclared(situation));
+  const urgent = moving === 0 ? 0 : Math.max(0, moving - freedForDeclared(situation));
   const shared = launchSources(situation, provable, size + urgent - filled);
   if (provable < wanted) waits.push(launchWait(wanted - provable, breakerPace(situation)));
   const sources: LaunchSource[] = [];
@@ -100,9 +85,8 @@ const launchCattle = (situation: Situation, removals: readonly Wait[]): PartialP
   if (count === 0) return { actions: [], waits };
   const ordered = onOrder(situation) > 0 ? `, ${onOrder(situation)} on order` : '';
   const extra = filled + count > size ? `, ${filled + count - size} to stand in` : '';
-  const reason = `${present} of ${size} present${ordered}${extra}${exchange?.note ?? launchCause(situation, moving)}`;
-  const from = exchange?.from === undefined ? [] : [exchange.from.member.id];
-  const chooser = poolChooser(situation, new Set([...replaced, ...from]));
+  const reason = `${present} of ${size} present${ordered}${extra}${launchNote(situation, replacements)}`;
+  const chooser = poolChooser(situation, new Set(replaced.keys()));
   const parts = sources.map((source) => launchFrom(situation, source, reason, chooser));
   return {
     actions: parts.flatMap((part) => part.actions),
@@ -121,59 +105,14 @@ const freedForDeclared = (situation: Situation): number => {
   ).length;
 };
 
-/**
- * Cattle that EC2 refuses to terminate are drained already, so they get stand-ins beyond the ceiling. The limit keeps a group in which
- * every termination is refused from doubling. In a quorum, a new member joins only after its predecessor has left.
- */
-const refusedStandIns = (situation: Situation): number => {
-  const { group, revision, budget } = situation;
-  if (revision.quorum !== undefined || revision.pins.capabilities !== undefined) return 0;
-  const refused = new Set(
-    group.orders.flatMap((order) => (order.kind === 'destroy' && order.blocked ? order.instance : [])),
-  );
-  const stuck = inBucket(situation, 'leaving').filter(
-    (entry) => refused.has(entry.member.id) && !isDisplaced(situation, entry),
-  );
-  return Math.min(stuck.length, Math.max(1, budget.maxUnavailable));
+/** Why instances are launched: for stand-ins beyond the ceiling, an interruption, growth, or the last termination. */
+const launchNote = (situation: Situation, replacements: Replacements): string => {
+  const noted = [...replacements.values()].filter(({ room }) => room === 'beyond');
+  const [first] = noted;
+  if (first === undefined) return interruptionNote(situation) ?? whyMissing(situation);
+  if (first.cause === 'spot-exchange') return ` ${first.note}`;
+  return `; ${noted.filter(({ cause }) => cause === first.cause).length} ${first.note}`;
 };
-
-/**
- * The draining cattle that get no more traffic, and so block no repair and no scale-out. A rollout keeps its `MaxSurge`. The limit
- * keeps a group whose new instances fail and wait for a hook too from more than doubling.
- */
-const outOfService = (situation: Situation): number => {
-  const { group, revision } = situation;
-  if (revision.quorum !== undefined || revision.pins.capabilities !== undefined) return 0;
-  const isBalanced = (revision.targetGroups ?? []).length > 0;
-  const drained = new Set(
-    group.orders.flatMap((order) =>
-      order.kind === 'drain' &&
-      order.context !== 'rolling_update' &&
-      (!isBalanced || order.deregisteredAt !== undefined)
-        ? order.instance
-        : [],
-    ),
-  );
-  const out = inBucket(situation, 'leaving').filter(
-    (entry) => drained.has(entry.member.id) && !isDisplaced(situation, entry),
-  );
-  return Math.min(out.length, sizeOf(situation));
-};
-
-/** Why instances are launched: a failing zone, an evacuation, an interruption, growth, or the last termination. */
-const launchCause = (situation: Situation, moving: ReadonlySet<InstanceId>): string => {
-  const [zone] = situation.zones.closed.values();
-  const { replaced, stored } = situation.failingZone ?? {};
-  if (replaced?.size) return `; ${replaced.size} failing in ${stored?.zone}`;
-  if (moving.size > 0 && situation.zones.leaving.size === 0)
-    return `; ${moving.size} silent and named by a user`;
-  if (moving.size > 0) return `; ${moving.size} to leave ${zone?.zone} (${zone?.reason})`;
-  return interruptionNote(situation) ?? whyMissing(situation);
-};
-
-/** The member is interrupted or in an evacuated zone. Never in a quorum, where a new member joins only after its predecessor has left. */
-const isDisplaced = ({ revision, zones, now }: Situation, { member }: Classified): boolean =>
-  revision.quorum === undefined && (isInterrupted(member, now) || zones.closed.has(member.zone ?? ''));
 
 const launchFrom = (
   situation: Situation,

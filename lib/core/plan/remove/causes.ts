@@ -5,7 +5,8 @@ import { isAside, isNeverListed } from '../../member/standing.js';
 import type { Blocker, RemovalCause, StandIn, WaitReason, Work } from '../../wait.js';
 import { type Situation, sizeOf, staying } from '../situation.js';
 import { dueForAdvice } from '../spot/advice-brake.js';
-import { dueForExchange, dueForInterruption, exchangePace } from '../spot/spot-stand-ins.js';
+import { dueForInterruption } from '../spot/interruptions.js';
+import { dueForExchange, exchangePace } from '../spot/spot-exchange.js';
 import { dueForEvacuation, movingText, relocationPace } from './evacuate-zones.js';
 import { GUARDS, type Guard } from './guards.js';
 import { dueForLifetime, lifetimePace } from './lifetime.js';
@@ -31,7 +32,7 @@ interface CauseRow {
   readonly exempt: Readonly<Record<string, readonly Guard[]>>;
   /** A wait makes a status line once the removal has begun, and before that only for these reasons. */
   readonly listed?: readonly WaitReason[];
-  /** The cause shows its own progress, so only a wait that needs an operator makes a status line. */
+  /** The cause shows its own progress, so only a wait that needs an operator or is `listed` makes a status line. */
   readonly quiet?: true;
   /** The words for several members that wait for the same reason. Without it, each has its own status line. */
   readonly together?: (entries: readonly Classified[]) => string;
@@ -125,6 +126,7 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
         if (entry === undefined) return [];
         return {
           ...byUser(situation, entry, reason),
+          note: 'silent and named by a user',
           floor: floorOfSilent(situation, entry, situation.budget.floor),
         };
       });
@@ -178,30 +180,27 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
     },
     quiet: true,
   },
+  'spot-exchange': {
+    work: 'replace',
+    due: dueForExchange,
+    standIn: (_, __, { reason }) => (reason === 'budget' ? 'beyond' : undefined),
+    floor: (situation) => ({ least: sizeOf(situation), why: 'its stand-in has to be healthy first' }),
+    pace: exchangePace,
+    exempt: {
+      ...NOT_FAILED,
+      'the stand-in is healthy first': ['zone', 'successor', 'refusal', 'hook', 'launch-check'],
+    },
+    quiet: true,
+    listed: ['quorum', 'retention'],
+  },
   surplus: {
     work: 'terminate',
-    due: (situation, progress) => {
-      const { uncounted } = situation.failingZone ?? {};
-      const present = progress.present.filter(({ member }) => !uncounted?.has(member.id));
-      return dueAsSurplus(situation, { ...progress, present });
-    },
+    due: dueAsSurplus,
     floor: budget,
     exempt: {
       'the member gets no successor': except('protection', 'listed', 'budget', 'quorum', 'retention'),
     },
     listed: ['protection'],
-  },
-  // The floor always keeps the member, so it gets its stand-in. The scale-in that follows removes it.
-  'spot-exchange': {
-    work: 'replace',
-    due: dueForExchange,
-    standIn: () => 'exchange',
-    floor: (situation) => ({ least: sizeOf(situation), why: 'its stand-in has to be healthy first' }),
-    pace: exchangePace,
-    exempt: {
-      'the stand-in is healthy first': except('protection', 'rollout', 'breaker', 'window', 'budget'),
-    },
-    quiet: true,
   },
   warm: {
     work: 'terminate',

@@ -32,6 +32,7 @@ export const dueForEvacuation = (
       return {
         entry,
         why: `${zone} is evacuated (${reason})`,
+        note: `to leave ${zone} (${reason})`,
         held,
         floor: standsIn ? undefined : floorOfSilent(situation, entry, sizeOf(situation) - 1),
       };

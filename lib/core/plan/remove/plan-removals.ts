@@ -1,7 +1,9 @@
 import type { Classified } from '../../member/classify.js';
 import type { Action } from '../../plan.js';
 import { type Blocker, hasBegun, type RemovalCause, type Wait, type WaitReason, wait } from '../../wait.js';
+import { keptMembers } from '../headcount.js';
 import { quorumKeeper } from '../quorum.js';
+import { addReplacement, type Replacements } from '../replacements.js';
 import { type PartialPlan, type Situation, staying } from '../situation.js';
 import { firstOf } from '../zones-left.js';
 import { CAUSES } from './causes.js';
@@ -32,19 +34,19 @@ export const planRemovals = (
   situation: Situation,
   causes: readonly RemovalCause[],
   given?: readonly Due[],
-): Removals => {
+): Removals & { readonly replacements: Replacements } => {
   const there = staying(situation);
   const progress: Progress = {
     present: there.filter(({ member }) => !situation.zones.leaving.has(member.id)),
     taken: new Set(),
     begun: new Set(),
-    doubled: new Set(situation.failingZone?.uncounted),
+    replacements: keptMembers(situation),
     waiting: new Set(),
     waits: [],
     places: healthyPlaces(situation, there),
     keeper: quorumKeeper(situation),
   };
-  const { taken, begun } = progress;
+  const { taken, begun, replacements } = progress;
   const actions = new Map<Action, RemovalCause>();
   const held: Held[] = [];
   for (const cause of causes) {
@@ -69,9 +71,11 @@ export const planRemovals = (
       if (taken.has(entry)) continue;
       if (blocker !== undefined) {
         const standIn = hasBegun(blocker) ? row.standIn?.(situation, entry, blocker) : undefined;
-        if (standIn === 'beyond') progress.doubled.add(entry.member.id);
-        // A second wait of a member says nothing new, unless it brings a stand-in that needs no surge.
-        if (!begun.has(entry) || standIn === 'exchange') held.push({ cause, due, blocker, standIn });
+        // A member whose removal has begun belongs to that cause.
+        const isFirst = !begun.has(entry);
+        if (isFirst) held.push({ cause, due, blocker, standIn });
+        if (isFirst && standIn)
+          addReplacement(replacements, entry.member.id, { cause, room: standIn, note: due.note });
         if (begins) begun.add(entry);
         else if (floor !== undefined && row.listed?.includes(blocker.reason)) progress.waiting.add(entry);
         continue;
@@ -84,7 +88,12 @@ export const planRemovals = (
     if (floor === undefined) progress.present = progress.present.filter((entry) => !taken.has(entry));
   }
   const waits = waitsOf(held.filter(({ due }) => !taken.has(due.entry)));
-  return { actions: [...actions.keys()], waits: [...waits, ...progress.waits], causes: actions };
+  return {
+    actions: [...actions.keys()],
+    waits: [...waits, ...progress.waits],
+    causes: actions,
+    replacements,
+  };
 };
 
 const actionOf = (cause: RemovalCause, due: Due, left: number, least: number | undefined): Action => {
@@ -112,7 +121,7 @@ const waitsOf = (held: readonly Held[]): readonly Wait[] => {
     const row = CAUSES[cause];
     const begun = hasBegun(blocker);
     const isListed =
-      blocker.kind === 'blocked' || (begun ? !row.quiet : row.listed?.includes(blocker.reason));
+      blocker.kind === 'blocked' || (begun && !row.quiet) || row.listed?.includes(blocker.reason);
     const merges = row.together !== undefined || !(isListed || begun);
     const key = merges ? `${cause} ${blocker.reason} ${blocker.why}` : one;
     const known = merged.get(key);

@@ -3,14 +3,16 @@ import type { Classified } from '../../member/classify.js';
 /**
  * The order of removal in a scale-in: by `RANKS`, then the fullest zone, then the newest. The id breaks the last tie. Members in `first`
  * precede others of their rank. A member recently back from standby or a stop follows them, because its stand-in is the surplus.
+ * `replaced` has a stand-in, so it precedes all other members in service.
  */
 export const removalOrder = (
   candidates: readonly Classified[],
   first: ReadonlySet<Classified> = new Set(),
+  replaced?: Classified,
 ): readonly Classified[] => {
   const perZone = new Map<string, number>();
   for (const entry of candidates) perZone.set(zone(entry), (perZone.get(zone(entry)) ?? 0) + 1);
-  const ranks = candidates.map(rankOf);
+  const ranks = candidates.map((entry) => (entry === replaced ? 'replaced' : rankOf(entry)));
   const classes = RANKS.map((rank) => candidates.filter((_, index) => ranks[index] === rank));
   return classes.flatMap((entries) => [
     ...fromFullestZone(
@@ -35,6 +37,7 @@ const RANKS = [
   'unhealthy',
   'other idle',
   'booting',
+  'replaced',
   'other',
   'unknown',
   'current',

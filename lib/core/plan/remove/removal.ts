@@ -3,6 +3,7 @@ import type { Classified } from '../../member/classify.js';
 import type { Action } from '../../plan.js';
 import type { Blocker, Wait } from '../../wait.js';
 import type { QuorumKeeper } from '../quorum.js';
+import type { Replacement } from '../replacements.js';
 import type { HealthyPlaces } from './healthy-places.js';
 
 /** Why a member is terminated. */
@@ -21,6 +22,8 @@ export interface Due {
   readonly justify?: (left: number) => Justification;
   /** The work in words, if not the default. */
   readonly what?: string;
+  /** For the reason of the launch of a stand-in beyond the ceiling. */
+  readonly note?: string;
   /** The cause's own condition is not met yet. */
   readonly held?: Blocker | undefined;
   /** Until then, a recent dry run or launch counts as the launch check. */
@@ -42,8 +45,7 @@ export interface Progress {
   readonly taken: Set<Classified>;
   /** Members that wait although their removal has begun. Their stand-ins are no surplus. */
   readonly begun: Set<Classified>;
-  /** Members that get a stand-in beyond the ceiling, for any cause so far. */
-  readonly doubled: Set<InstanceId>;
+  readonly replacements: Map<InstanceId, Replacement>;
   /** Members whose replacement the status shows as waiting behind a gate. A scale-in prefers them. */
   readonly waiting: Set<Classified>;
   /** The waits whose members are not chosen yet. */

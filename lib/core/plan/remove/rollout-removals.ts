@@ -2,6 +2,7 @@ import type { Classified } from '../../member/classify.js';
 import { isHeld, isRolling, type Rollout } from '../../rollout.js';
 import { declaredSize } from '../../spec/group-spec.js';
 import { deferred } from '../../wait.js';
+import { doubled } from '../headcount.js';
 import { hasDeclaredPlace, type Situation, sizeOf } from '../situation.js';
 import { launchProvedUntil } from './launch-check.js';
 import { paceUnderBreaker } from './past-breaker.js';
@@ -38,15 +39,15 @@ export const rolloutPace = (situation: Situation, open: readonly Classified[], p
   }
   const size = sizeOf(situation);
   // Stand-ins beyond the ceiling are additional places, and no surplus. `present` omits the members that leave a zone.
-  const doubled = [...progress.doubled].filter((id) => !zones.leaving.has(id)).length;
+  const beyond = doubled(situation, progress);
   // `dueAsSurplus` chooses the members that a scale-in removes.
   const shown = progress.present.filter(({ bucket }) => bucket !== 'absent').length;
-  if (shown - doubled > budget.ceiling - size + declaredSize(spec.allocation))
+  if (shown - beyond > budget.ceiling - size + declaredSize(spec.allocation))
     return { most: 0, blocker: deferred('pace', 'the scale-in comes first') };
   // Every place without an outdated member holds, or will hold, an up-to-date one. Up-to-date members that leave a zone count too, as
   // they do for launches: otherwise a place is freed that only the steady revision may fill, again and again.
   const moving = members.filter((entry) => !entry.outdated && zones.leaving.has(entry.member.id)).length;
-  const places = size + Math.min(doubled, Math.max(0, progress.present.length - size));
+  const places = size + Math.min(beyond, Math.max(0, progress.present.length - size));
   const allowed =
     roll.cap - (places - outdatedOf(situation, progress).length - roll.outdatedOnOrder) - moving;
   const idle = open.filter((entry) => rankOf(entry) < SERVING).length;

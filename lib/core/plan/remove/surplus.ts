@@ -1,27 +1,24 @@
 import type { LogicalId } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
 import { asideText } from '../../member/set-aside.js';
-import { hangsInShutdown, hasReturned, isReportedEnding, isStaying } from '../../member/standing.js';
-import { scaleInLimit } from '../../scaling/scale-in-step.js';
+import { hasReturned, isReportedEnding, isStaying } from '../../member/standing.js';
 import { declaredSize } from '../../spec/group-spec.js';
 import { providerName } from '../../spec/instance-plugin.js';
 import { type Blocker, blocked, deferred, wait } from '../../wait.js';
+import { holders } from '../headcount.js';
 import type { Situation } from '../situation.js';
-import { hasDeclaredPlace, inBucket, sizeOf } from '../situation.js';
+import { hasDeclaredPlace, sizeOf } from '../situation.js';
+import { exchangedMember, isExchanging, preferredForScaleIn } from '../spot/spot-exchange.js';
 import { marketOf } from '../spot/spot-markets.js';
-import { isExchanging, preferredForScaleIn } from '../spot/spot-stand-ins.js';
 import type { Due, Progress } from './removal.js';
 import { isBootingForRollout, removalOrder } from './removal-order.js';
+import { scaleInStep } from './scale-in-pace.js';
 import { waitsForRunners } from './shrinking.js';
-
-/** The members that no earlier cause removes. A member whose removal has begun is left out, or its stand-in would be surplus. */
-const unclaimed = ({ present, taken, begun }: Progress): readonly Classified[] =>
-  taken.size + begun.size === 0 ? present : present.filter((entry) => !taken.has(entry) && !begun.has(entry));
 
 /** The members beyond what the group declares. */
 export const dueAsSurplus = (situation: Situation, progress: Progress): readonly Due[] => {
   const isCattle = situation.spec.allocation.kind === 'size';
-  const chosen = isCattle ? surplusCattle(situation, progress) : surplusPets(situation, unclaimed(progress));
+  const chosen = isCattle ? surplusCattle(situation, progress) : surplusPets(situation, holders(progress));
   if (progress.begun.size === 0) return chosen;
   // A member whose replacement has begun and waits needs no successor once the group is complete without it.
   const waiting = [...progress.begun].filter(
@@ -37,7 +34,7 @@ export const dueAsSurplus = (situation: Situation, progress: Progress): readonly
 
 /** Counts only members that EC2 shows. An absent member may be gone, and a healthy one would then be terminated needlessly. */
 const surplusCattle = (situation: Situation, progress: Progress): readonly Due[] => {
-  const present = unclaimed(progress);
+  const present = holders(progress);
   const { repair } = situation.spec;
   const size = declaredSize(situation.spec.allocation);
   const shown = present.filter((entry) => entry.bucket !== 'absent' && !endsByItself(entry, situation));
@@ -88,7 +85,7 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
   if (count === 0) return [];
   const preferred =
     situation.spec.spot === undefined ? progress.waiting : preferredForScaleIn(situation, removable);
-  return removalOrder(removable, preferred)
+  return removalOrder(removable, preferred, exchangedMember(situation, present))
     .slice(0, count)
     .map((entry) => ({
       entry,
@@ -151,25 +148,4 @@ const describe = (entry: Classified, { spec }: Situation): string => {
   return [entry.outdated ? 'outdated' : config, entry.bucket, entry.member.zone, market]
     .filter(Boolean)
     .join(', ');
-};
-
-/**
- * How many surplus members may be terminated now. A size that a user has confirmed applies at once. With `Scaling`, a step is limited
- * by `scaleInLimit` of the current size, and the next step waits until EC2 has terminated these, or they hang, or it refuses to.
- */
-const scaleInStep = (situation: Situation, present: number): number => {
-  const { spec } = situation;
-  if (spec.scaling === undefined) return Number.POSITIVE_INFINITY;
-  const refused = new Set(
-    situation.group.orders.flatMap((order) =>
-      order.kind === 'destroy' && order.blocked ? order.instance : [],
-    ),
-  );
-  const going = [...inBucket(situation, 'leaving'), ...inBucket(situation, 'ending')].filter(
-    ({ member, bucket }) =>
-      bucket === 'leaving'
-        ? !refused.has(member.id)
-        : member.destroyedByUs && !hangsInShutdown(member, situation.now),
-  ).length;
-  return Math.max(0, scaleInLimit(spec, present + going) - going);
 };

@@ -1,0 +1,121 @@
+/** The one count of a group of cattle. Launches, the scale-in and the paces read it, so they agree about every stand-in. */
+
+import type { InstanceId } from '../base/ids.js';
+import type { Classified } from '../member/classify.js';
+import { isInterrupted } from '../member/standing.js';
+import type { Progress } from './remove/removal.js';
+import type { Replacement, Replacements } from './replacements.js';
+import { inBucket, onOrder, type Situation, sizeOf, staying } from './situation.js';
+
+export interface Headcount {
+  /** The members that hold a place. */
+  readonly present: number;
+  /** Those members, and the instances on order. */
+  readonly filled: number;
+  /** The members that get a stand-in. */
+  readonly replaced: Replacements;
+  /** The maximum size, plus the stand-ins that may exceed it. */
+  readonly ceiling: number;
+  /** How many more instances fit under the ceiling. */
+  readonly room: number;
+  /** The further room for launches that need not wait for a drain. */
+  readonly drained: number;
+}
+
+/**
+ * Counts the group after a plan's removals. A place is free again when EC2 shows shutting-down. Until then its instance counts against
+ * the ceiling, unless EC2 has announced its interruption: then the stand-in is launched first.
+ */
+export const headcount = (situation: Situation, replacements: Replacements): Headcount => {
+  const present = staying(situation);
+  const replaced = new Map<InstanceId, Replacement>();
+  let beyond = refusedStandIns(situation);
+  for (const { member } of replacements.size === 0 ? [] : present) {
+    const replacement = replacements.get(member.id);
+    if (replacement?.room !== undefined) replaced.set(member.id, replacement);
+    if (replacement?.room === 'beyond') beyond += 1;
+  }
+  const filled = present.length + onOrder(situation);
+  const ceiling = situation.budget.ceiling + beyond;
+  const leaving = inBucket(situation, 'leaving').filter((entry) => !isDisplaced(situation, entry)).length;
+  return {
+    present: present.length,
+    filled,
+    replaced,
+    ceiling,
+    room: ceiling - filled - leaving,
+    drained: outOfService(situation),
+  };
+};
+
+/** The members of a failing zone. Repair still decides whether they are terminated. */
+export const keptMembers = ({ failingZone }: Situation): Map<InstanceId, Replacement> =>
+  new Map(
+    [...(failingZone?.uncounted ?? [])].map((id) => [
+      id,
+      {
+        cause: 'zone-failure',
+        kept: true,
+        ...(failingZone?.replaced.has(id) && {
+          room: 'beyond',
+          note: `failing in ${failingZone.stored.zone}`,
+        }),
+      },
+    ]),
+  );
+
+/** The members that count towards the size in a scale-in. If a member that is being replaced counted, its stand-in would be surplus. */
+export const holders = ({ present, taken, begun, replacements }: Progress): readonly Classified[] =>
+  taken.size + begun.size + replacements.size === 0
+    ? present
+    : present.filter(
+        (entry) => !taken.has(entry) && !begun.has(entry) && !replacements.get(entry.member.id)?.kept,
+      );
+
+/** Counts the members outside evacuated zones that may have a stand-in beyond the maximum size. */
+export const doubled = ({ zones }: Situation, { replacements }: Progress): number =>
+  [...replacements].filter(([id, { room, kept }]) => (kept || room === 'beyond') && !zones.leaving.has(id))
+    .length;
+
+/**
+ * Cattle that EC2 refuses to terminate are drained already, so they get stand-ins beyond the ceiling. The limit keeps a group in which
+ * every termination is refused from doubling. In a quorum, a new member joins only after its predecessor has left.
+ */
+const refusedStandIns = (situation: Situation): number => {
+  const { group, revision, budget } = situation;
+  if (revision.quorum !== undefined || revision.pins.capabilities !== undefined) return 0;
+  const refused = new Set(
+    group.orders.flatMap((order) => (order.kind === 'destroy' && order.blocked ? order.instance : [])),
+  );
+  const stuck = inBucket(situation, 'leaving').filter(
+    (entry) => refused.has(entry.member.id) && !isDisplaced(situation, entry),
+  );
+  return Math.min(stuck.length, Math.max(1, budget.maxUnavailable));
+};
+
+/**
+ * The draining cattle that get no more traffic, and so block no repair and no scale-out. A rollout keeps its `MaxSurge`. The limit
+ * keeps a group whose new instances fail and wait for a hook too from more than doubling.
+ */
+const outOfService = (situation: Situation): number => {
+  const { group, revision } = situation;
+  if (revision.quorum !== undefined || revision.pins.capabilities !== undefined) return 0;
+  const isBalanced = (revision.targetGroups ?? []).length > 0;
+  const drained = new Set(
+    group.orders.flatMap((order) =>
+      order.kind === 'drain' &&
+      order.context !== 'rolling_update' &&
+      (!isBalanced || order.deregisteredAt !== undefined)
+        ? order.instance
+        : [],
+    ),
+  );
+  const out = inBucket(situation, 'leaving').filter(
+    (entry) => drained.has(entry.member.id) && !isDisplaced(situation, entry),
+  );
+  return Math.min(out.length, sizeOf(situation));
+};
+
+/** The member is interrupted or in an evacuated zone. Never in a quorum, where a new member joins only after its predecessor has left. */
+const isDisplaced = ({ revision, zones, now }: Situation, { member }: Classified): boolean =>
+  revision.quorum === undefined && (isInterrupted(member, now) || zones.closed.has(member.zone ?? ''));
