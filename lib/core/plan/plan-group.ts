@@ -53,25 +53,7 @@ export const planGroup = (
   const { group: serving, members, warm } = splitWarmPool(group, observed, now);
   const launchesBlocked = whyDuplicatesBlock(observed) ?? whyLaunchesAreBlocked(group, observed.members, now);
   const given = { group: serving, observed: { ...observed, members }, now, launchesBlocked };
-  const scaleInHeld = (next: GroupRecord) =>
-    declared.spec.scaling && whyNotSmaller(declared.spec.scaling, next, members, now);
-  // The size depends on the breaker and the rollout, which depend on the size. If this plan changes them, it is made again.
-  const first = planMembers(given, declared, scaleInHeld(serving));
-  const held = scaleInHeld(first.situation.group);
-  const again = held === first.plan.scaleInHeld ? first : planMembers(given, declared, held);
-  // The breaker may open only at the smaller size. The group then keeps its size, and the scale-in delay starts again.
-  const restarted =
-    held !== undefined && scaleInHeld(again.situation.group) === undefined
-      ? planMembers({ ...given, group: { ...serving, scaled: again.plan.scaled } }, declared, undefined)
-      : undefined;
-  const sized = restarted && scaleInHeld(restarted.situation.group) === undefined ? restarted : again;
-  // The new members of a rollout that has just ended have another grace.
-  const { rollout } = sized.situation.group;
-  const hasEnded = !isRolling(rollout) && sized.situation.members.some(({ proving }) => proving);
-  const { plan, situation } =
-    hasEnded && !acts(sized.plan) && !sized.plan.superseded
-      ? planMembers({ ...given, group: { ...serving, rollout } }, declared, held)
-      : sized;
+  const { plan, situation } = afterEndedRollout(given, declared, atSettledSize(given, declared));
   const hasPool = declared.spec.warm !== undefined || warm.length > 0 || serving !== group;
   const usable = fallbackLimitOf(group) === undefined ? observed.steady : undefined;
   const source = warmSource(plan, declared, fallbackOf(group, declared, usable));
@@ -92,6 +74,46 @@ export const planGroup = (
   };
 };
 
+type Facts = Pick<Situation, 'group' | 'observed' | 'now' | 'launchesBlocked'>;
+
+interface Planned {
+  readonly plan: Draft;
+  readonly situation: Situation;
+}
+
+interface Sized extends Planned {
+  /** Why the group may not scale in, once the breaker and the rollout are up to date. */
+  readonly held: string | undefined;
+}
+
+/** The size depends on the breaker and the rollout, which depend on the size. If a plan changes them, it is made again. */
+const atSettledSize = (given: Facts, declared: Revision): Sized => {
+  const { group, observed, now } = given;
+  const scaleInHeld = (next: GroupRecord) =>
+    declared.spec.scaling && whyNotSmaller(declared.spec.scaling, next, observed.members, now);
+  const first = planMembers(given, declared, scaleInHeld(group));
+  const held = scaleInHeld(first.situation.group);
+  const again = held === first.plan.scaleInHeld ? first : planMembers(given, declared, held);
+  if (held === undefined || scaleInHeld(again.situation.group) !== undefined) return { ...again, held };
+  // The breaker opens only at the smaller size. The group keeps its size, and the scale-in delay starts again.
+  const restarted = planMembers(
+    { ...given, group: { ...group, scaled: again.plan.scaled } },
+    declared,
+    undefined,
+  );
+  return { ...(scaleInHeld(restarted.situation.group) === undefined ? restarted : again), held };
+};
+
+/** The new members of a rollout that has just ended have another grace, so a plan without actions is made again. */
+const afterEndedRollout = (given: Facts, declared: Revision, sized: Sized): Planned => {
+  const { plan, situation, held } = sized;
+  const { rollout } = situation.group;
+  const hasEnded = !isRolling(rollout) && situation.members.some(({ proving }) => proving);
+  return hasEnded && !acts(plan) && !plan.superseded
+    ? planMembers({ ...given, group: { ...given.group, rollout } }, declared, held)
+    : sized;
+};
+
 /** A volume attachment or modification takes time to appear in EC2, and EC2 may refuse a stop for long, so these need no immediate pass. */
 const acts = ({ actions, volumes = [] }: Pick<Plan, 'actions' | 'volumes'>): boolean =>
   actions.some(({ kind }) => kind !== 'stop') || volumes.some(({ kind }) => kind === 'create');
@@ -107,11 +129,7 @@ const nextWake = (plan: Draft, { watch }: GroupRecord, now: PlanClock): Instant 
 };
 
 /** Plans for the members outside the warm pool. */
-const planMembers = (
-  facts: Pick<Situation, 'group' | 'observed' | 'now' | 'launchesBlocked'>,
-  declared: Revision,
-  scaleInHeld: string | undefined,
-): { readonly plan: Draft; readonly situation: Situation } => {
+const planMembers = (facts: Facts, declared: Revision, scaleInHeld: string | undefined): Planned => {
   const { group, observed, now, launchesBlocked } = facts;
   const scaled = scaledNow(group, declared, observed, scaleInHeld, now);
   const revision = revisionInForce(declared, current(observed.limits, now), { scaled, status: group.status });
