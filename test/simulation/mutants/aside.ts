@@ -10,8 +10,8 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
     also: [
       {
         file: 'lib/core/plan/remove/causes.ts',
-        find: "'the member gets no successor': except('protection', ",
-        replace: "'the member gets no successor': except(",
+        find: "'the member gets no successor': [",
+        replace: "'the member gets no successor': ['protection',",
       },
     ],
     rule: 'protected',

@@ -8,7 +8,7 @@ import { dueForAdvice } from '../spot/advice-brake.js';
 import { dueForInterruption } from '../spot/interruptions.js';
 import { dueForExchange, exchangePace } from '../spot/spot-exchange.js';
 import { dueForEvacuation, movingText, relocationPace } from './evacuate-zones.js';
-import { GUARDS, type Guard } from './guards.js';
+import type { Guard } from './guards.js';
 import { dueForLifetime, lifetimePace } from './lifetime.js';
 import { fixPace } from './past-breaker.js';
 import { dueForFix, dueForRepair, repairPace } from './plan-repairs.js';
@@ -38,8 +38,6 @@ interface CauseRow {
   readonly together?: (entries: readonly Classified[]) => string;
 }
 
-const except = (...applying: readonly Guard[]) => GUARDS.filter((guard) => !applying.includes(guard));
-
 const budget = ({ budget: { floor } }: Situation) => ({ least: floor });
 
 /** A replacement within the budget. A member that may be in service gets a stand-in if the budget keeps it. */
@@ -65,6 +63,20 @@ const byUser = ({ now }: Situation, entry: Classified, why: string): Due => ({
 
 const NOT_FAILED = { 'the member has not failed': ['rejoin'] } as const;
 
+const OUT_OF_SERVICE = {
+  'the member is out of service already': [
+    'protection',
+    'successor',
+    'rollout',
+    'window',
+    'refusal',
+    'hook',
+    'budget',
+    'launch-check',
+    'retention',
+  ],
+} as const;
+
 export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
   destroy: {
     work: 'terminate',
@@ -72,21 +84,52 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
       terminable(situation, staying(situation)).map((entry) =>
         byUser(situation, entry, 'the group is destroyed'),
       ),
-    exempt: { 'the user destroys the whole group': except('listed') },
+    exempt: {
+      'the user destroys the whole group': [
+        'protection',
+        'zone',
+        'successor',
+        'rollout',
+        'breaker',
+        'window',
+        'refusal',
+        'rejoin',
+        'hook',
+        'budget',
+        'quorum',
+        'launch-check',
+        'retention',
+      ],
+    },
   },
   interruption: {
     work: 'replace',
     due: dueForInterruption,
-    exempt: { 'EC2 terminates the member regardless': GUARDS },
+    exempt: {
+      'EC2 terminates the member regardless': [
+        'protection',
+        'zone',
+        'successor',
+        'rollout',
+        'breaker',
+        'window',
+        'refusal',
+        'rejoin',
+        'hook',
+        'listed',
+        'budget',
+        'quorum',
+        'launch-check',
+        'retention',
+      ],
+    },
   },
   repair: {
     work: 'replace',
     due: dueForRepair,
     standIn: ({ spec }, { member }) => (spec.repair.launchFirst && !member.untagged ? 'surge' : undefined),
     pace: repairPace,
-    exempt: {
-      'the member is out of service already': except('zone', 'breaker', 'rejoin', 'listed', 'quorum'),
-    },
+    exempt: OUT_OF_SERVICE,
     listed: ['zone', 'breaker', 'repair-off', 'volume-full'],
   },
   evacuation: {
@@ -135,7 +178,20 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
       isSilent(entry) && canStandIn(situation) && blocker.reason === 'budget'
         ? 'beyond'
         : REPLACEMENT.standIn(situation, entry, blocker),
-    exempt: { 'the user has chosen this member': except('listed', 'budget', 'quorum', 'retention') },
+    exempt: {
+      'the user has chosen this member': [
+        'protection',
+        'zone',
+        'successor',
+        'rollout',
+        'breaker',
+        'window',
+        'refusal',
+        'rejoin',
+        'hook',
+        'launch-check',
+      ],
+    },
   },
   standby: {
     ...REPLACEMENT,
@@ -143,7 +199,18 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
     due: (_, { present }) =>
       present.flatMap((entry) => (entry.standby ? { entry, why: entry.standby.reason } : [])),
     exempt: {
-      'the user has chosen this member, and it keeps running': except('hook', 'listed', 'budget', 'quorum'),
+      'the user has chosen this member, and it keeps running': [
+        'protection',
+        'zone',
+        'successor',
+        'rollout',
+        'breaker',
+        'window',
+        'refusal',
+        'rejoin',
+        'launch-check',
+        'retention',
+      ],
     },
   },
   advice: {
@@ -175,7 +242,7 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
     due: dueForFix,
     pace: fixPace,
     exempt: {
-      'the member is out of service already': except('zone', 'breaker', 'rejoin', 'listed', 'quorum'),
+      ...OUT_OF_SERVICE,
       'the breaker only sets its pace': ['breaker'],
     },
     quiet: true,
@@ -198,7 +265,17 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
     due: dueAsSurplus,
     floor: budget,
     exempt: {
-      'the member gets no successor': except('protection', 'listed', 'budget', 'quorum', 'retention'),
+      'the member gets no successor': [
+        'zone',
+        'successor',
+        'rollout',
+        'breaker',
+        'window',
+        'refusal',
+        'rejoin',
+        'hook',
+        'launch-check',
+      ],
     },
     listed: ['protection'],
   },
@@ -206,6 +283,22 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
     work: 'terminate',
     // `planWarm` names the members.
     due: () => [],
-    exempt: { 'a warm member is out of service': except('listed') },
+    exempt: {
+      'a warm member is out of service': [
+        'protection',
+        'zone',
+        'successor',
+        'rollout',
+        'breaker',
+        'window',
+        'refusal',
+        'rejoin',
+        'hook',
+        'budget',
+        'quorum',
+        'launch-check',
+        'retention',
+      ],
+    },
   },
 };
