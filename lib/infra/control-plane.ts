@@ -204,7 +204,7 @@ export class ControlPlane extends Construct {
     if (props.permissionsBoundary) PermissionsBoundary.of(this).apply(props.permissionsBoundary);
     const committing = [this.#api.function, uploads.function];
     this.#isSigned = props.signers !== undefined;
-    const taken = props.signers ? askForSignatures(props.signers, committing) : 0;
+    const taken = props.signers ? askForSignatures(props.signers, [...committing, sweep.function]) : 0;
     if (props.signers?.emergencyRole) this.#api.grantEmergency(props.signers.emergencyRole);
     this.#teams = new Teams(
       committing,

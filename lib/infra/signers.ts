@@ -27,7 +27,7 @@ export interface Signers {
 const MOST_CHARACTERS = 1_900;
 
 /**
- * Puts the signers into the environment of the functions that commit.
+ * Puts the signers into the environment of the functions that need them.
  * @returns the number of characters used.
  * @throws an error that lists every invalid setting.
  */

@@ -37,6 +37,8 @@ export const hooked = (store: GroupStore, hook: StoreHook): GroupStore => ({
   openCommits: (...given) => hook('openCommits', () => store.openCommits(...given)),
   putOpenCommit: (...given) => hook('putOpenCommit', () => store.putOpenCommit(...given)),
   joinLine: (...given) => hook('joinLine', () => store.joinLine(...given)),
+  trust: (...given) => hook('trust', () => store.trust(...given)),
+  putTrust: (...given) => hook('putTrust', () => store.putTrust(...given)),
   fleet: (...given) => hook('fleet', () => store.fleet(...given)),
   putFleet: (...given) => hook('putFleet', () => store.putFleet(...given)),
   putEvacuation: (...given) => hook('putEvacuation', () => store.putEvacuation(...given)),

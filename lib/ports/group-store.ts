@@ -1,5 +1,5 @@
 import type { Actor } from '../core/access/actor.js';
-import type { Admission } from '../core/access/signature.js';
+import type { Admission, Trust } from '../core/access/signature.js';
 import type { GroupId, InstanceId, Instant, LaunchHash, SpecHash } from '../core/base/ids.js';
 import type { RateLimit } from '../core/base/rate-limit.js';
 import type { Evacuation } from '../core/group/evacuation.js';
@@ -54,6 +54,8 @@ export type GroupSummary = Pick<
 > & { readonly openOrders: number };
 
 export const MAX_OPEN_UPLOADS = 100;
+
+export type StoredTrust = Trust & { readonly at: Instant };
 
 export interface FleetRecord {
   readonly freeze?: Freeze;
@@ -240,6 +242,10 @@ export interface GroupStore {
    * @returns the time of the last turn, or `undefined` if the wait would be too long.
    */
   joinLine(line: RateLimit, now: Instant, count?: number): Promise<Instant | undefined>;
+
+  /** The trusted keys, and when a sweep last stored them; `undefined` if none has. */
+  trust(): Promise<StoredTrust | undefined>;
+  putTrust(trust: StoredTrust): Promise<void>;
 
   fleet(): Promise<FleetRecord>;
   /** Sets or clears the fleet's freeze. */

@@ -323,6 +323,13 @@ export function groupStoreContract(name: string, makeWorld: () => Promise<StoreW
         expect(await store.fleet()).toEqual({});
       });
 
+      test('it replaces the trusted keys', async () => {
+        const trust = { threshold: 1, keys: [{ key: 'SHA256:a' }], at: NEW_YEAR };
+        await store.putTrust({ ...trust, keys: [{ key: 'SHA256:b' }] });
+        await store.putTrust(trust);
+        expect(await store.trust()).toEqual(trust);
+      });
+
       test('it keeps the time of the last fleet observation across fleet commands', async () => {
         await store.putSeenAt(NEW_YEAR);
         await store.putFleet({});

@@ -42,7 +42,7 @@ const invoked = (template: Template): readonly string[] => {
 };
 
 describe('signers', () => {
-  it('are passed only to the functions that commit', () => {
+  it('are passed only to the functions that commit, and to the sweep', () => {
     const { stack, plane } = shop();
     const { environmentOf } = synthesizedFrom(stack, plane);
     const runtimes = FUNCTIONS.map((name) => ({
@@ -52,6 +52,7 @@ describe('signers', () => {
     expect(runtimes.filter(({ signers }) => signers).map(({ name }) => name)).toEqual([
       'group-api',
       'config-uploaded',
+      'sweep',
     ]);
     expect(runtimes[0]?.signers).toMatchObject({ threshold: 2, keys: [{ name: 'ada' }, { name: 'bob' }] });
   });

@@ -21,6 +21,7 @@ import type {
   GroupSummary,
   Guard,
   OpenCommit,
+  StoredTrust,
 } from '../../lib/ports/group-store.js';
 import { MAX_OPEN_UPLOADS } from '../../lib/ports/group-store.js';
 import type { LaunchRequest } from '../../lib/ports/instance-provider.js';
@@ -52,6 +53,7 @@ export interface MemoryTable {
   readonly openCommits: Map<string, Versioned<OpenCommit>>;
   /** The last place that was taken, by name and pace. */
   readonly lines: Map<string, number>;
+  trust?: StoredTrust;
   fleet: Versioned<FleetRecord> | undefined;
   seenAt: Instant | undefined;
   sweepFailure?: SweepFailure | undefined;
@@ -303,6 +305,10 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
       return Math.max(now, place * line.everyMs);
     },
 
+    trust: async () => table.trust,
+    putTrust: async (trust) => {
+      table.trust = frozenCopy(trust);
+    },
     fleet: async () => (table.fleet ? understood(table.fleet, 'the fleet').value : {}),
     putFleet: async ({ freeze }) => {
       const { freeze: _, ...rest } = table.fleet ? understood(table.fleet, 'the fleet').value : {};

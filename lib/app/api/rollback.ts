@@ -1,18 +1,20 @@
+import { InvalidInputError } from '../../core/base/errors.js';
+import type { Issue } from '../../core/base/issue.js';
 import { failedRevisions } from '../../core/revision/failed-revisions.js';
-import {
-  admissionOf,
-  isOfPredecessor,
-  wasRefreshedSince,
-  wasScaledSince,
-} from '../../core/revision/history.js';
-import { declaredSize, type Pins } from '../../core/spec/group-spec.js';
-import { withAllocation } from '../../core/spec/with-allocation.js';
-import { plural } from '../../core/text/plural.js';
+import { isOfPredecessor, wasRefreshedSince } from '../../core/revision/history.js';
+import type { Pins } from '../../core/spec/group-spec.js';
 import type { Committed, Params } from '../api-types.js';
 import { basedOn } from '../commit/basis.js';
 import { answerTo, commitGroups } from '../commit/commit-groups.js';
 import type { Origin } from '../commit/origin.js';
-import { requireStillSigned } from '../commit/require-signed.js';
+import { requireStillSigned, stillCounts } from '../commit/require-signed.js';
+import {
+  namedRestoration,
+  type Restoration,
+  type Rollback,
+  restorationLines,
+  restorations,
+} from '../commit/restorations.js';
 import { loadRevision } from '../load-revision.js';
 import { readRollouts } from '../read-rollouts.js';
 import type { Runtime } from '../runtime.js';
@@ -21,7 +23,7 @@ import { parseAll } from './declared.js';
 import { watchedGroup } from './require-group.js';
 import { keptRevision, revisionBefore } from './revision-before.js';
 
-/** Commits an earlier revision again with its pins, by default `revisionBefore`. A group that was scaled since keeps its size. */
+/** Commits an earlier revision again with its pins, by default `revisionBefore` with the changes that came after the release. */
 export const rollback = async (runtime: Runtime, params: Params<'Group.Rollback'>): Promise<Committed> => {
   const record = await watchedGroup(runtime, params.ID);
   const repeated = answerTo(record, params.RequestId);
@@ -35,31 +37,51 @@ export const rollback = async (runtime: Runtime, params: Params<'Group.Rollback'
     await loadRevision(runtime, { id: record.id, specHash: wanted.specHash, revision: wanted.number }),
     await loadRevision(runtime, record),
   ];
-  const { allocation } = current.spec;
-  const keepsSize = wasScaledSince(record, wanted.number);
+  const span = { record, good, current };
+  if (params.Revision !== undefined) return restore(runtime, params, span, namedRestoration(span));
+  let issues: readonly Issue[] = [];
+  let refusal: unknown;
+  for (const candidate of await restorations(runtime, span, (it) => stillCounts(runtime, it))) {
+    try {
+      return await restore(runtime, params, span, {
+        ...candidate,
+        says: restorationLines(candidate, issues),
+      });
+    } catch (error) {
+      if (!(error instanceof InvalidInputError)) throw error;
+      issues = [...issues, ...error.issues];
+      refusal = error;
+    }
+  }
+  throw refusal;
+};
+
+const restore = async (
+  runtime: Runtime,
+  params: Params<'Group.Rollback'>,
+  { record, good, current }: Rollback,
+  { properties, pins, admission, says }: Restoration,
+): Promise<Committed> => {
   const resolvesOtherwise =
     good.spec.configHash === current.spec.configHash
       ? pinsDiffer(good.pins, current.pins)
-      : wasRefreshedSince(record, wanted.number, good.spec.configHash);
+      : wasRefreshedSince(record, good.number, good.spec.configHash);
   const origin: Origin = {
     name: 'rollback',
     again: true,
-    admission: admissionOf(record, wanted.number),
-    pins: good.pins,
-    restores: wanted.number,
+    admission,
+    pins,
+    restores: good.number,
     // The config hash does not cover pins, so only a restart replaces the instances.
     ...(resolvesOtherwise ? { restart: true as const } : {}),
     says: [
-      `rollback to revision ${wanted.number}`,
-      ...(isOfPredecessor(record, wanted.number)
-        ? [`Revision ${wanted.number} comes from an earlier group "${record.id}", which was destroyed`]
+      `rollback to revision ${good.number}`,
+      ...(isOfPredecessor(record, good.number)
+        ? [`Revision ${good.number} comes from an earlier group "${record.id}", which was destroyed`]
         : []),
-      ...(keepsSize
-        ? [`Keeps ${plural(declaredSize(allocation), 'instance')}: scaled since revision ${wanted.number}`]
-        : []),
+      ...says,
     ],
   };
-  const properties = keepsSize ? withAllocation(good.properties, allocation) : good.properties;
   const groups = await commitGroups(runtime, {
     specs: parseAll(runtime, [{ ID: record.id, Properties: properties }], true),
     pretend: params.Pretend ?? false,

@@ -70,6 +70,7 @@ export const entryOf = (
   origin: request.origin.name,
   ...(runtime.by === undefined ? {} : { by: runtime.by }),
   ...(request.origin.restores === undefined ? {} : { restores: request.origin.restores }),
+  ...(request.origin.edited ? { edited: true } : {}),
   ...(request.message === undefined ? {} : { message: request.message }),
   ...request.origin.admission,
 });

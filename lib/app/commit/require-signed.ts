@@ -1,4 +1,10 @@
-import { oneForEachKey, type Signature, signedBy } from '../../core/access/signature.js';
+import {
+  type Admission,
+  isAdmitted,
+  oneForEachKey,
+  type Signature,
+  signedBy,
+} from '../../core/access/signature.js';
 import { NotSignedError } from '../../core/base/errors.js';
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
@@ -72,21 +78,23 @@ export const requireStillSigned = (
   const { signers } = runtime;
   if (signers === undefined || isStillSigned(runtime, record, number)) return;
   const by = counted(signers, admissionOf(record, number).signatures ?? []);
-  const has = by.length === 0 ? 'no signature that counts' : `only that of ${signedBy(by)}`;
+  const few = by.length === 0 ? 'no signature that counts' : `only that of ${signedBy(by)}`;
+  const has = by.length < signers.threshold ? few : 'tags or target groups with too few signatures';
   throw new NotSignedError(
     `revision ${number} of group "${record.id}" has ${has} today, and needs ${signers.threshold}: write it to a file by holdfast group inspect ${record.id} --revision ${number}, and commit that, signed`,
   );
 };
 
 export const isStillSigned = (
-  { signers, unsigned: exemption }: Pick<Runtime, 'signers' | 'unsigned'>,
+  runtime: Pick<Runtime, 'signers' | 'unsigned'>,
   record: Pick<GroupRecord, 'history'>,
   number: number,
-): boolean => {
-  if (signers === undefined || exemption !== undefined) return true;
-  const { signatures = [], unsigned } = admissionOf(record, number);
-  return unsigned === 'template' || counted(signers, signatures).length >= signers.threshold;
-};
+): boolean => stillCounts(runtime, admissionOf(record, number));
+
+export const stillCounts = (
+  { signers, unsigned }: Pick<Runtime, 'signers' | 'unsigned'>,
+  admission: Admission,
+): boolean => signers === undefined || unsigned !== undefined || isAdmitted(signers, admission);
 
 /** The time of the commit's newest signature; `undefined` if it brings none. */
 export const newestSignature = ({ again, admission }: Origin): Instant | undefined =>

@@ -4,10 +4,10 @@ import { TABLE_KEYS } from '../../core/deployment.js';
 import type { Evacuation } from '../../core/group/evacuation.js';
 import type { SweepFailure } from '../../core/group/sweep-failure.js';
 import type { StoredSpec } from '../../core/spec/group-spec.js';
-import type { FleetRecord, GroupStore } from '../../ports/group-store.js';
+import type { FleetRecord, GroupStore, StoredTrust } from '../../ports/group-store.js';
 import type { LaunchRequest } from '../../ports/instance-provider.js';
 import { conditionFailed, newerSchema } from './dynamo-errors.js';
-import { FLEET_KEY, type Key, launchItemKey, SEEN_KEY, specKey } from './dynamo-keys.js';
+import { FLEET_KEY, type Key, launchItemKey, SEEN_KEY, specKey, TRUST_KEY } from './dynamo-keys.js';
 import type { DynamoTable, Item } from './dynamo-table.js';
 import { understoodOrAbsent } from './schema-version-condition.js';
 
@@ -17,6 +17,8 @@ type Documents = Pick<
   | 'spec'
   | 'putLaunch'
   | 'launch'
+  | 'trust'
+  | 'putTrust'
   | 'fleet'
   | 'putFleet'
   | 'putEvacuation'
@@ -63,6 +65,10 @@ export function dynamoDocuments(table: DynamoTable): Documents {
     launch: async (id, hash) => {
       const item = await table.get(launchItemKey(id, hash), `launch ${hash} of group "${id}"`);
       return item && (parsed(item) as LaunchRequest);
+    },
+    trust: async () => (await table.get(TRUST_KEY, 'the trusted keys'))?.trust as StoredTrust | undefined,
+    putTrust: async (trust) => {
+      await table.put(TRUST_KEY, { trust });
     },
     fleet: async () => {
       const item = (await table.get(FLEET_KEY, 'the fleet')) ?? {};

@@ -41,6 +41,7 @@ export const lineKey = ({ name, everyMs }: RateLimit): Key => ({ pk: `LINE#${nam
 export const FLEET_KEY: Key = { pk: 'FLEET', sk: 'FLEET' };
 /** This item is written every minute, so it is separate from the one that users' commands change. */
 export const SEEN_KEY: Key = { pk: 'FLEET', sk: 'SEEN' };
+export const TRUST_KEY: Key = { pk: 'FLEET', sk: 'TRUST' };
 export const OPEN_COMMITS_KEY: Key = { pk: 'COMMITS', sk: 'COMMITS' };
 
 export const LIST_SHARDS: readonly string[] = Array.from(

@@ -15,7 +15,41 @@ export interface Admission {
   readonly signatures?: readonly Signature[];
   /** No signatures were asked for: a template declares it, or it was an emergency. */
   readonly unsigned?: 'template' | 'emergency';
+  /** A rollback kept tags or target groups of later revisions: the keys that had signed each of those. */
+  readonly keptFrom?: readonly (readonly string[])[];
 }
+
+/** The keys that a control plane trusts, and how many of them must sign. */
+export interface Trust {
+  readonly threshold: number;
+  readonly keys: readonly Pick<Signature, 'key'>[];
+}
+
+const signingKeys = ({
+  signatures = [],
+  unsigned,
+  keptFrom = [],
+}: Admission): readonly (readonly string[])[] => [
+  ...(unsigned === 'template' ? [] : [[...new Set(signatures.map(({ key }) => key))].sort()]),
+  ...keptFrom,
+];
+
+/** Whether every part of a revision has enough signatures of keys that are trusted now. */
+export const isAdmitted = ({ threshold, keys }: Trust, admission: Admission): boolean =>
+  signingKeys(admission).every(
+    (signed) => keys.filter(({ key }) => signed.includes(key)).length >= threshold,
+  );
+
+const MAX_KEPT_FROM = 2;
+
+/** The admission of a rollback that keeps values of other revisions. With more sets of signers than fit, it counts as unsigned. */
+export const withKeptSigners = (own: Admission, sources: readonly Admission[]): Admission => {
+  const sets = new Map(
+    [...(own.keptFrom ?? []), ...sources.flatMap(signingKeys)].map((keys) => [keys.join(), keys]),
+  );
+  for (const keys of signingKeys({ ...own, keptFrom: [] })) sets.delete(keys.join());
+  return sets.size === 0 ? own : { ...own, keptFrom: sets.size > MAX_KEPT_FROM ? [[]] : [...sets.values()] };
+};
 
 /** The newest signature of each key, so that signing twice counts once. */
 export const oneForEachKey = (signatures: readonly Signature[]): readonly Signature[] => {

@@ -1,7 +1,7 @@
 import type { Admission } from '../access/signature.js';
 import type { InstanceId, Instant } from '../base/ids.js';
 import { canLoseMember } from '../cluster/quorum-rule.js';
-import { withRevision } from '../revision/history.js';
+import { withAdmission, withRevision } from '../revision/history.js';
 import { originOf } from '../revision/origin.js';
 import { isRolling } from '../rollout.js';
 import type { Allocation, Revision } from '../spec/group-spec.js';
@@ -89,7 +89,7 @@ const signedAnew = (
   const [current, ...before] = history;
   return current === undefined || !admission?.signatures?.length
     ? history
-    : [{ ...current, ...admission }, ...before];
+    : [withAdmission(current, admission), ...before];
 };
 
 /** A config change cancels an unfinished restart: it already outdates every member that the restart would replace. */

@@ -42,6 +42,8 @@ export interface CommittedRevision extends Admission {
   readonly left?: true;
   /** The revision that a user's rollback restored; absent before 0.4.0. */
   readonly restores?: number;
+  /** The revision is an edit of the stored spec, which no file has; absent before 0.6.0. */
+  readonly edited?: true;
   /** The committer's own text. Signatures do not cover it. */
   readonly message?: string;
 }

@@ -1,3 +1,4 @@
+import type { Admission } from '../access/signature.js';
 import type { Instant, SpecHash } from '../base/ids.js';
 import { retainedOf } from '../member/retained.js';
 import { admissionOf, wasRefreshedSince } from '../revision/history.js';
@@ -17,9 +18,11 @@ type Committed = Commit & { readonly kind: 'committed' };
 interface RolledBack {
   readonly kind: 'rolled-back';
   readonly good: Revision;
-  /** The restored spec and its size. They differ from those of `good` if the group was scaled since. */
+  /** The restored spec and its size. They differ from those of `good` if later changes are kept. */
   readonly hash: SpecHash;
   readonly allocation: Allocation;
+  /** By default, that of `good`. */
+  readonly admission?: Admission;
   readonly rollout: Rollout;
   readonly reason: string;
 }
@@ -98,7 +101,7 @@ const resetAfterDestroy = (record: GroupRecord, revision: number, now: Instant):
 
 const rolledBack = (
   group: GroupRecord,
-  { good, hash, allocation, rollout, reason }: RolledBack,
+  { good, hash, allocation, admission, rollout, reason }: RolledBack,
   now: Instant,
 ): RevisionChange => {
   const number = group.revision + 1;
@@ -108,7 +111,7 @@ const rolledBack = (
     configHash: good.spec.configHash,
     at: now,
     origin: 'rollback',
-    ...admissionOf(group, good.number),
+    ...(admission ?? admissionOf(group, good.number)),
   };
   // After a `Refresh` both revisions have one config hash, and only a restart replaces the instances of the failed one.
   const { configHash } = good.spec;

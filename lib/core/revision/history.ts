@@ -2,7 +2,7 @@ import type { Admission } from '../access/signature.js';
 import type { CommittedRevision, GroupRecord } from '../group/group-record.js';
 import { originOf } from './origin.js';
 import type { RevisionFacts } from './revision-standing.js';
-import { rollbackTarget } from './rollback-target.js';
+import { type RevisionHistory, rollbackTarget } from './rollback-target.js';
 
 /** How many of the newest revisions the group's item lists. */
 export const HISTORY_KEPT = 10;
@@ -36,8 +36,34 @@ const pruned = (group: RevisionFacts, current: CommittedRevision): readonly Comm
     const without = history.filter((entry) => entry !== old);
     if (old.number !== group.steady?.number && targets(without) === targets(history)) history = without;
   }
-  return history;
+  const extra = [...new Set(landmarks(now))].filter((entry) => !history.includes(entry));
+  const kept = [...history, ...extra.slice(0, Math.max(0, LONGEST_HISTORY - history.length))];
+  return group.history.filter((entry) => kept.includes(entry));
 };
+
+const LONGEST_HISTORY = HISTORY_KEPT + 5;
+
+/** Entries that stay while there is room: the newest document, and the first release after the rollback's target with its predecessor. */
+const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
+  const { history } = group;
+  const target = rollbackTarget(group);
+  const release =
+    'why' in target
+      ? undefined
+      : history.findLast((it) => it.number > target.number && it.configHash !== target.configHash);
+  const predecessor = release && history.find(({ number }) => number === release.number - 1);
+  return [history.find(isFromDocument), release, predecessor].filter((it) => it !== undefined);
+};
+
+/** Whether a user's file or template made a revision. Earlier releases recorded an edit like a file. */
+export const isFromDocument = (entry: CommittedRevision): boolean =>
+  ['api', 'upload'].includes(originOf(entry)) && !entry.edited;
+
+/** Replaces the signatures of an entry with those of a document that has all its values. */
+export const withAdmission = (
+  { keptFrom: _, ...entry }: CommittedRevision,
+  admission: Admission,
+): CommittedRevision => ({ ...entry, ...admission });
 
 /** Whether `scale`, or a commit that kept the config hash, came after this revision. */
 export const wasScaledSince = ({ history }: Pick<GroupRecord, 'history'>, revision: number): boolean =>
@@ -52,8 +78,12 @@ export const admissionOf = (
   { history }: { readonly history: readonly CommittedRevision[] },
   number: number | undefined,
 ): Admission => {
-  const { signatures, unsigned } = history.find((entry) => entry.number === number) ?? {};
-  return { ...(signatures ? { signatures } : {}), ...(unsigned ? { unsigned } : {}) };
+  const { signatures, unsigned, keptFrom } = history.find((entry) => entry.number === number) ?? {};
+  return {
+    ...(signatures ? { signatures } : {}),
+    ...(unsigned ? { unsigned } : {}),
+    ...(keptFrom ? { keptFrom } : {}),
+  };
 };
 
 /** Whether a revision belongs to a destroyed group with the same ID. Only a rollback that names it may choose it. */

@@ -14,6 +14,7 @@ import { readTargetGroups } from '../../health/read-target-groups.js';
 import { checkLaunch, checksLaunches } from '../../launch-check/check-launch.js';
 import { formerRevision } from '../look/observation-of.js';
 import type { PassState } from '../pass-state.js';
+import { restoredRevision } from '../rollout/restored-revision.js';
 
 /** A launch check is repeated after this long. */
 const VALID_MS = 5 * 60_000;
@@ -32,8 +33,9 @@ export const checkRollback = async (
   const found = rollbackTarget(state.group);
   if ('why' in found) return undefined;
   const revision = found.number;
-  const target = await formerRevision(state, found);
-  if (target === undefined) return { revision, why: `revision ${revision} can no longer be read` };
+  const former = await formerRevision(state, found);
+  if (former === undefined) return { revision, why: `revision ${revision} can no longer be read` };
+  const target = await withKeptTargetGroups(state, former);
   const launch = await launchOf(state, target, now);
   const why =
     launch?.why ??
@@ -42,6 +44,11 @@ export const checkRollback = async (
     (await missingTargetGroup(state, target));
   return { revision, ...(why && { why: `revision ${revision} ${why}` }), ...(launch && { launch }) };
 };
+
+const withKeptTargetGroups = async (state: PassState, target: Revision): Promise<Revision> =>
+  String(target.targetGroups) === String(state.revision.targetGroups)
+    ? target
+    : { ...target, targetGroups: (await restoredRevision(state, target)).revision.targetGroups };
 
 /** The rollback is offered again when its target works, so a check that found anything else is repeated. */
 export const rollbackCheckAt = ({ rollbackCheck }: GroupStatus, now: Instant): Instant => {

@@ -1,14 +1,9 @@
-import { contentHash } from '../../../core/base/content-hash.js';
-import { type SpecHash, specHash } from '../../../core/base/ids.js';
-import type { Json } from '../../../core/base/json.js';
 import { lifecycle } from '../../../core/group/lifecycle.js';
 import type { Plan } from '../../../core/plan.js';
-import { wasScaledSince } from '../../../core/revision/history.js';
-import type { Allocation, Revision } from '../../../core/spec/group-spec.js';
-import { withAllocation } from '../../../core/spec/with-allocation.js';
 import { loadRevision } from '../../load-revision.js';
 import type { PassState } from '../pass-state.js';
 import { publishEvent } from '../pass-state.js';
+import { restoredRevision } from './restored-revision.js';
 
 /**
  * Recommits the last converged revision, because the rollout of a later one failed. Like a user's command it increments `intent`,
@@ -26,31 +21,27 @@ export const rollBack = async (state: PassState, plan: Plan, reason: string): Pr
     specHash: steady.specHash,
     revision: steady.number,
   });
-  const { hash, allocation } = await restored(state, good);
-  const change = lifecycle(group, { kind: 'rolled-back', good, hash, allocation, rollout, reason }, now);
+  const { revision, admission, says } = await restoredRevision(state, good);
+  const {
+    specHash: hash,
+    properties,
+    pins,
+    spec: { id, allocation },
+  } = revision;
+  if (hash !== good.specHash) await runtime.store.putSpec(hash, { id, properties, pins });
+  const change = lifecycle(
+    group,
+    { kind: 'rolled-back', good, hash, allocation, admission, rollout, reason },
+    now,
+  );
   const { why = reason } = rollout.failure ?? {};
   const words = `revision ${rollout.to} failed: ${reason}${why === reason ? '' : `; ${why}`}; revision ${change.revision} is revision ${steady.number} again`;
-  await publishEvent(state, 'rollout.rolling-back', words, { what: `rollout-${rollout.number}` });
+  await publishEvent(state, 'rollout.rolling-back', [words, ...says].join('; '), {
+    what: `rollout-${rollout.number}`,
+  });
   state.group = await runtime.store.command(
     group.id,
     { ...change, basedOn: state.revision.number },
     { intent: group.intent, fence: group.fence },
   );
-};
-
-/** The steady spec; with the present Allocation when the group was scaled since it was committed. */
-const restored = async (
-  { runtime, group, revision }: PassState,
-  good: Revision,
-): Promise<{ readonly hash: SpecHash; readonly allocation: Allocation }> => {
-  if (!wasScaledSince(group, good.number)) return { hash: good.specHash, allocation: good.spec.allocation };
-  const { allocation } = revision.spec;
-  const stored = {
-    id: group.id,
-    properties: withAllocation(good.properties, allocation),
-    pins: good.pins,
-  };
-  const hash = specHash(contentHash(stored as unknown as Json));
-  await runtime.store.putSpec(hash, stored);
-  return { hash, allocation };
 };

@@ -1,0 +1,25 @@
+/** An automatic rollback needs the trusted keys, but the environment of `reconcile` has no room for them. So each sweep stores them. */
+
+import { type Admission, isAdmitted } from '../core/access/signature.js';
+import type { Runtime } from './runtime.js';
+
+/** Older keys may belong to a control plane that no longer requires signatures. */
+const VALID_MS = 10 * 60_000;
+
+export const shareTrust = async ({ signers, store, clock, log }: Runtime): Promise<void> => {
+  if (signers === undefined) return;
+  try {
+    await store.putTrust({ threshold: signers.threshold, keys: signers.keys, at: clock.now() });
+  } catch (error) {
+    log.warn('the trusted keys were not stored', { error: String(error) });
+  }
+};
+
+/** Returns the test of whether a revision's signatures still count. */
+export const sharedTrust = async ({ store, clock }: Runtime): Promise<(admission: Admission) => boolean> => {
+  const trust = await store.trust();
+  if (trust === undefined) return ({ unsigned }) => unsigned !== 'emergency';
+  const isStale = clock.now() > trust.at + VALID_MS;
+  // Without signers, a revision records no admission.
+  return (it) => isAdmitted(trust, it) || (isStale && (it.signatures ?? it.unsigned) === undefined);
+};

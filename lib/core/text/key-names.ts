@@ -1,0 +1,10 @@
+import type { KeyPath } from '../base/json-path.js';
+import { plainText } from './plain-text.js';
+
+const MAX_LISTED = 10;
+
+/** Names keys of a document on one line. Their values may be secrets, and are left out. */
+export const keyNames = (paths: readonly KeyPath[]): string => {
+  const names = paths.slice(0, MAX_LISTED).map((path) => plainText(path.join('.')));
+  return `${names.join(', ')}${paths.length > MAX_LISTED ? ` and ${paths.length - MAX_LISTED} more` : ''}`;
+};
