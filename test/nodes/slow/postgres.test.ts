@@ -1,24 +1,10 @@
 import { expect, it } from 'vitest';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { leaderCluster } from '../support/leader-cluster.js';
-
-/** `sql STATEMENT` tries the member that answered last, and moves on to the next after a failure. */
-const SQL = `sql() {
-  PGPASSWORD=shop timeout 4 /usr/lib/postgresql/*/bin/psql -XqAt -c "$1" \\
-    "host=\${members%% *} user=shop dbname=shop sslmode=disable connect_timeout=2 target_session_attrs=read-write" && return
-  members="\${members#* } \${members%% *}"
-  return 1
-}`;
+import { POSTGRES } from '../support/leader-examples.js';
 
 describeOnNodes('PostgreSQL with Patroni', () => {
-  const cluster = leaderCluster({
-    name: 'postgres',
-    packages: ['patroni', 'python3-etcd', 'postgresql', 'etcd-server', 'etcd-client'],
-    setUp: `cd /; runuser -u postgres -- psql -v ON_ERROR_STOP=1 -c "create user shop password 'shop'" -c 'create database shop owner shop' \\
-      -c '\\c shop' -c 'create table numbers (n int); alter table numbers owner to shop'`,
-    write: `${SQL}; sql "insert into numbers values ($n)"`,
-    keys: `${SQL}; for try in $members; do sql 'select n from numbers' && break; done`,
-  });
+  const cluster = leaderCluster(POSTGRES);
   const NONE = { lost: 0 };
 
   it('loses no write in a roll, and refuses writes little longer than in a bare switchover', async () => {

@@ -1,18 +1,10 @@
 import { expect, it } from 'vitest';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { leaderCluster } from '../support/leader-cluster.js';
+import { VALKEY } from '../support/leader-examples.js';
 
 describeOnNodes('Valkey with Sentinel', () => {
-  const cluster = leaderCluster({
-    name: 'valkey',
-    packages: ['valkey-server', 'valkey-sentinel'],
-    setUp: 'true',
-    // The client stays with a member until it refuses a write, as one with an open connection does.
-    write: `[ "$(timeout 2 valkey-cli -h "\${members%% *}" sadd numbers "$n")" = 1 ] || ! members="\${members#* } \${members%% *}"`,
-    keys: `for at in $members; do
-      [ "$(timeout 2 valkey-cli -h "$at" role | head -n 1)" != master ] || valkey-cli -h "$at" smembers numbers
-    done`,
-  });
+  const cluster = leaderCluster(VALKEY);
   /** The writer sends about three writes a second. */
   const writesIn = (seconds: number) => Math.ceil(seconds / 0.3);
 

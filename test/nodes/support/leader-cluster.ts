@@ -136,6 +136,11 @@ export function leaderCluster(example: LeaderExample) {
     on,
     ids,
     underWrites,
+    groups,
+    commit,
+    settled,
+    lose,
+    lines,
 
     roll: () =>
       underWrites('roll', async (leader) => {

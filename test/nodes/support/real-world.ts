@@ -11,10 +11,12 @@ import { dynamoGroupStore } from '../../../lib/aws/dynamo/dynamo-group-store.js'
 import { groupId } from '../../../lib/core/base/ids.js';
 import type { GroupEvent } from '../../../lib/core/group/group-event.js';
 import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import { type ScriptedFaults, scriptedFaults } from '../../../lib/local/faults/faults.js';
 import { type LocalCloud, startLocalCloud } from '../../../lib/local/local-cloud.js';
 import { serialOf } from '../../../lib/local/real/real-disks.js';
 import { type RealNodes, type RealNodesOptions, startRealNodes } from '../../../lib/local/real/real-nodes.js';
 import type { Ran } from '../../../lib/local/real/run-program.js';
+import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { pacedClock } from '../../../lib/local/time/paced-clock.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
@@ -46,6 +48,7 @@ export interface RealWorldOptions
 /** The control plane over real nodes, on a clock that skips ahead while the control plane only waits for it. */
 export interface RealWorld {
   readonly cloud: LocalCloud;
+  readonly faults: ScriptedFaults;
   readonly plane: DeployedPlane;
   readonly store: GroupStore;
   readonly nodes: RealNodes;
@@ -131,8 +134,10 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   const authoriseNode = nodeAuthoriser(STACK, (id) => cloud.ec2.instance(id)?.instanceProfile);
   const onError = ({ where, error }: { where: string; error: unknown }) =>
     void problems.push(`${where}: ${textOf(error)}`);
+  const faults = scriptedFaults(clock, seededRandom(1));
   const cloud = await startLocalCloud({
     clock,
+    faults,
     seed: Date.now() % 2 ** 31,
     timing: TIMING,
     pages: 'real',
@@ -297,6 +302,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
 
   return {
     cloud,
+    faults,
     plane,
     store,
     nodes,

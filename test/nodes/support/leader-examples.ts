@@ -1,0 +1,29 @@
+import type { LeaderExample } from './leader-cluster.js';
+
+/** `sql STATEMENT` tries the member that answered last, and moves on to the next after a failure. */
+const SQL = `sql() {
+  PGPASSWORD=shop timeout 4 /usr/lib/postgresql/*/bin/psql -XqAt -c "$1" \\
+    "host=\${members%% *} user=shop dbname=shop sslmode=disable connect_timeout=2 target_session_attrs=read-write" && return
+  members="\${members#* } \${members%% *}"
+  return 1
+}`;
+
+export const POSTGRES: LeaderExample = {
+  name: 'postgres',
+  packages: ['patroni', 'python3-etcd', 'postgresql', 'etcd-server', 'etcd-client'],
+  setUp: `cd /; runuser -u postgres -- psql -v ON_ERROR_STOP=1 -c "create user shop password 'shop'" -c 'create database shop owner shop' \\
+      -c '\\c shop' -c 'create table numbers (n int); alter table numbers owner to shop'`,
+  write: `${SQL}; sql "insert into numbers values ($n)"`,
+  keys: `${SQL}; for try in $members; do sql 'select n from numbers' && break; done`,
+};
+
+export const VALKEY: LeaderExample = {
+  name: 'valkey',
+  packages: ['valkey-server', 'valkey-sentinel'],
+  setUp: 'true',
+  // The client stays with a member until it refuses a write, as one with an open connection does.
+  write: `[ "$(timeout 2 valkey-cli -h "\${members%% *}" sadd numbers "$n")" = 1 ] || ! members="\${members#* } \${members%% *}"`,
+  keys: `for at in $members; do
+      [ "$(timeout 2 valkey-cli -h "$at" role | head -n 1)" != master ] || valkey-cli -h "$at" smembers numbers
+    done`,
+};
