@@ -13,7 +13,7 @@ new SwarmCluster(stack, 'swarm', {
   managers: 3,
   workers: {
     web: { size: 2, labels: { tier: 'web' } },
-    batch: { size: 1, instanceType: 't4g.small', spot: true },
+    batch: { size: 1, instanceType: 't4g.small' },
   },
   publish: [80],
   // Containers cannot use the role of their node.

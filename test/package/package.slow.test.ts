@@ -97,6 +97,8 @@ describe('the package', () => {
       'examples/azure-vm/try-azure.ts',
       'examples/cdk-app/addresses.ts',
       'examples/cdk-app/app.ts',
+      'examples/cdk-app/etcd.ts',
+      'examples/cdk-app/web.ts',
       'examples/memcached-flavor/memcached.test.mjs',
       'examples/pipelines/roles.ts',
       'examples/process-plugin/processes.test.mjs',

@@ -14,6 +14,7 @@ export const SINGULAR: Readonly<Record<string, string>> = {
   'network-interface': 'network-interfaces',
   'launch-template': 'launch-templates',
   'target-group': 'target-groups',
+  alarm: 'alarms',
   'auto-scaling-group': 'auto-scaling-groups',
   parameter: 'parameters',
 };

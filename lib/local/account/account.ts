@@ -24,7 +24,7 @@ export interface AccountThing {
   readonly About: JsonObject;
 }
 
-type Cloud = Pick<LocalCloud, 'ec2' | 'elb' | 'autoScaling' | 'clients'>;
+type Cloud = Pick<LocalCloud, 'ec2' | 'elb' | 'autoScaling' | 'cloudwatch' | 'clients'>;
 type Texts = Readonly<Record<string, string | undefined>>;
 
 interface Kind {
@@ -106,12 +106,25 @@ const KINDS: Readonly<Record<string, Kind>> = {
     add: ({ ec2 }, id, fields) => ec2.changeWorld((world) => withTemplate(world, id, fields)),
   },
   'target-groups': {
-    fields: ['vpc'],
+    fields: ['vpc', 'type'],
     list: ({ elb }) => elb.targetGroups().map(({ arn, name, vpc }) => thing(arn, { name, vpc })),
-    add: ({ elb }, id, { vpc }) => {
+    add: ({ elb }, id, { vpc, type }) => {
       const arn = id.startsWith('arn:') ? { arn: id } : {};
       const name = id.split('/')[1] ?? id;
-      elb.createTargetGroup({ name, ...arn, ...(typeof vpc === 'string' && { vpc }) });
+      elb.createTargetGroup({
+        name,
+        ...arn,
+        ...(typeof vpc === 'string' && { vpc }),
+        ...(typeof type === 'string' && { type }),
+      });
+    },
+  },
+  alarms: {
+    fields: [],
+    list: ({ cloudwatch }) =>
+      cloudwatch.alarms().map(({ definition, state }) => thing(definition.AlarmName ?? '', { state })),
+    add: ({ cloudwatch }, name) => {
+      if (cloudwatch.alarm(name) === undefined) cloudwatch.setAlarm(name, 'OK');
     },
   },
   'auto-scaling-groups': {
@@ -150,6 +163,7 @@ const FORMS: Readonly<Record<string, readonly [form: RegExp, such: string]>> = {
   platform: [/^windows$/, 'windows; leave it out for Linux'],
   zone: [/^[a-z]+(-[a-z]+)+-\d[a-z0-9-]*$/, 'a zone, such as eu-west-1a'],
   vpc: [/^vpc-\w+$/, 'a VPC, such as vpc-0abc'],
+  type: [/^(instance|ip|lambda|alb)$/, 'instance, ip, lambda or alb'],
   size: [/^\d{1,3}$/, 'a number of instances'],
   min: [/^\d{1,3}$/, 'a number of instances'],
   max: [/^\d{1,3}$/, 'a number of instances'],

@@ -16,6 +16,7 @@ const PREFIXES: Readonly<Record<string, string>> = {
   'AWS::EC2::VPC': 'vpc',
   'AWS::EC2::Subnet': 'subnet',
   'AWS::EC2::SecurityGroup': 'sg',
+  'AWS::EC2::NetworkInterface': 'eni',
 };
 
 /** The account of the local cloud. */
@@ -66,8 +67,14 @@ export const templateGroups = (
       }
       case 'AWS::EC2::SecurityGroup':
         return [{ Kind: 'security-groups', ID, Fields: { name: id, vpc: text(Properties.VpcId) } }];
-      case 'AWS::ElasticLoadBalancingV2::TargetGroup':
-        return [{ Kind: 'target-groups', ID: text({ Ref: id }), Fields: { vpc: text(Properties.VpcId) } }];
+      case 'AWS::ElasticLoadBalancingV2::TargetGroup': {
+        const { VpcId, TargetType } = Properties;
+        const Fields = {
+          ...(VpcId === undefined ? {} : { vpc: text(VpcId) }),
+          ...(TargetType === undefined ? {} : { type: text(TargetType) }),
+        };
+        return [{ Kind: 'target-groups', ID: text({ Ref: id }), Fields }];
+      }
       default:
         return [];
     }
@@ -76,7 +83,19 @@ export const templateGroups = (
     id: text(Properties.GroupId),
     properties: JSON.parse(text(Properties.Properties)) as Json,
   }));
-  return { facts, groups };
+  const declared = JSON.stringify(groups);
+  // These follow the subnets. Alarms that no group names are the control plane's own, or of no use here.
+  const named = resources.flatMap(([id, { Type, Properties = {} }]): AccountFact[] => {
+    const isAlarm = /^AWS::CloudWatch::(?:Composite)?Alarm$/.test(Type);
+    if (!isAlarm && Type !== 'AWS::EC2::NetworkInterface') return [];
+    const ID = text({ Ref: id });
+    if (!declared.includes(JSON.stringify(ID))) return [];
+    if (isAlarm) return [{ Kind: 'alarms', ID, Fields: {} }];
+    const { SubnetId, PrivateIpAddress } = Properties;
+    const address = PrivateIpAddress === undefined ? {} : { address: text(PrivateIpAddress) };
+    return [{ Kind: 'network-interfaces', ID, Fields: { subnet: text(SubnetId), ...address } }];
+  });
+  return { facts: [...facts, ...named], groups };
 };
 
 const idFor = (prefix: string, id: string): string =>

@@ -20,7 +20,7 @@ export interface Template {
   readonly Resources: Readonly<Record<string, TemplateResource>>;
   readonly Mappings?: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
   readonly Outputs?: Readonly<Record<string, { readonly Value: unknown }>>;
-  readonly Parameters?: Readonly<Record<string, { readonly Default?: unknown }>>;
+  readonly Parameters?: Readonly<Record<string, { readonly Type?: string; readonly Default?: unknown }>>;
 }
 
 type Attributes = Readonly<Record<string, string>> & { readonly Ref: string };
@@ -122,18 +122,22 @@ export class TemplateValues {
       'AWS::NoValue': NO_VALUE,
     };
     if (id in pseudo) return pseudo[id];
-    const parameter = parameters?.[id] ?? this.#template.Parameters?.[id]?.Default;
-    if (parameter !== undefined) return parameter;
-    return this.#attributes(id).Ref;
+    const { Type, Default } = this.#template.Parameters?.[id] ?? {};
+    const parameter = parameters?.[id] ?? Default;
+    if (parameter === undefined) return this.#attributes(id).Ref;
+    // The CDK's `MachineImage` declares such a parameter. The commit resolves the alias instead of CloudFormation.
+    return Type === 'AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>'
+      ? `resolve:ssm:${parameter}`
+      : parameter;
   }
 
   #attribute(id: string, attribute: string): string {
-    const value = this.#attributes(id)[attribute];
+    const value = this.#attributes(id, attribute)[attribute];
     if (value === undefined) throw new Error(`the local cloud does not know attribute ${attribute} of ${id}`);
     return value;
   }
 
-  #attributes(id: string): Attributes {
+  #attributes(id: string, wanted = 'Ref'): Attributes {
     const resource = this.#template.Resources[id];
     if (!resource) throw new Error(`the template has no "${id}"`);
     const { region, account, names } = this.#place;
@@ -193,8 +197,23 @@ export class TemplateValues {
       }
       case 'AWS::KMS::Key':
         return { Ref: name, KeyId: name, Arn: arn('kms', `key/${name}`) };
-      default:
-        throw new Error(`the local cloud does not know what a reference to ${resource.Type} gives`);
+      case 'AWS::EC2::NetworkInterface':
+        return { Ref: name, Id: name };
+      case 'AWS::CloudWatch::Alarm':
+      case 'AWS::CloudWatch::CompositeAlarm': {
+        const alarm = String(property('AlarmName') ?? name);
+        return { Ref: alarm, Arn: arn('cloudwatch', `alarm:${alarm}`) };
+      }
+      case 'AWS::EC2::LaunchTemplate':
+        throw new Error(`the local cloud does not create the launch template ${id}`);
+      default: {
+        // The local cloud has no such resource, so a group can only mention it, as a boot script does a database's address.
+        const service = resource.Type.split('::')[1]?.toLowerCase() ?? '';
+        return {
+          [wanted]: wanted.endsWith('Arn') ? arn(service, name) : `${name}.${wanted}.invalid`,
+          Ref: name,
+        };
+      }
     }
   }
 }

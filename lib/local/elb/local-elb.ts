@@ -148,11 +148,11 @@ export function localElb(world: ElbWorld): LocalElb {
     const limit = Math.min(PageSize ?? pageSize, pageSize);
     const next = from + limit;
     return {
-      TargetGroups: all.slice(from, next).map(({ arn, name, vpc, attached }) => ({
+      TargetGroups: all.slice(from, next).map(({ arn, name, vpc, attached, type = 'instance' }) => ({
         TargetGroupArn: arn,
         TargetGroupName: name,
         VpcId: vpc,
-        TargetType: 'instance',
+        TargetType: type,
         LoadBalancerArns: attached ? [arnOf('elasticloadbalancing', `loadbalancer/${balancerOf(arn)}`)] : [],
       })),
       ...(next < all.length && { NextMarker: String(next) }),

@@ -7,6 +7,8 @@ export interface TargetGroup {
   readonly name: string;
   readonly arn: string;
   readonly vpc: string;
+  /** Its `TargetType`; `instance` when absent. */
+  readonly type?: string;
   /** From deregistering until the last connection is closed. ELB's default is 300; 0 to 3,600. */
   readonly deregistrationDelaySeconds: number;
   /** From registering until enough health checks have passed. */

@@ -50,6 +50,27 @@ describe('the groups of a template', () => {
     expect(groups[0]?.properties).toEqual({ Subnets: [subnet?.ID], TargetGroupARNs: [targets?.ID] });
   });
 
+  it("may name an alarm, the CDK's image parameter, and a resource that the local cloud lacks", () => {
+    const values = [{ Ref: 'Errors' }, { Ref: 'Image' }, { 'Fn::GetAtt': ['Balancer', 'DNSName'] }];
+    const template = {
+      Parameters: {
+        Image: { Type: 'AWS::SSM::Parameter::Value<AWS::EC2::Image::Id>', Default: '/images/web' },
+      },
+      Resources: {
+        Errors: { Type: 'AWS::CloudWatch::Alarm', Properties: { AlarmName: 'web-errors' } },
+        Unused: { Type: 'AWS::CloudWatch::Alarm' },
+        Balancer: { Type: 'AWS::ElasticLoadBalancingV2::LoadBalancer' },
+        Web: group('web', { 'Fn::Join': ['', ['["', { 'Fn::Join': ['","', values] }, '"]']] }),
+      },
+    };
+    expect(templateGroups(template, PLACE)).toEqual({
+      facts: [{ Kind: 'alarms', ID: 'web-errors', Fields: {} }],
+      groups: [
+        { id: 'web', properties: ['web-errors', 'resolve:ssm:/images/web', 'Balancer.DNSName.invalid'] },
+      ],
+    });
+  });
+
   it('are refused when they use an attribute that the local cloud does not know', () => {
     const properties = { 'Fn::GetAtt': ['Vpc', 'Ipv6CidrBlocks'] };
     const template = { Resources: { ...TEMPLATE.Resources, Managers: group('managers', properties) } };

@@ -134,36 +134,44 @@ describe('the example app, installed in a checkout', () => {
   const synthesized = (stack: string, region: string) =>
     localTemplate(readFileSync(join(app, 'cdk.out', `${stack}.template.json`), 'utf8'), region);
 
-  it('is checked by tsc and synthesized by cdk; its groups converge, roll and are destroyed', async ({
-    skip,
-  }) => {
-    skip(unreachable !== undefined);
-    const { status, said } = run(app, 'npx', 'cdk', 'synth', '--quiet');
-    expect(said).not.toMatch(/error/i);
-    expect(status).toBe(0);
-    const { facts, groups } = synthesized('Shop', 'eu-west-1');
-    expect(groups.map(({ id }) => id)).toEqual(['web', 'managers']);
-    const plane = await startLocalPlane();
-    try {
-      for (const { Kind, ID, Fields } of facts)
-        expect(await addThing(plane.cloud, Kind, ID, Fields)).toEqual([]);
-      for (const type of ['t3.small', 't3.medium']) {
-        const Specs = groups.map(({ id, properties }) => ({
-          ID: id,
-          Properties: JSON.parse(JSON.stringify(properties).replace('t3.small', type)),
-        }));
-        await plane.api('Group.CommitGroups', { Specs });
-        for (const { id: ID } of groups) {
-          await plane.until(ID, async () => (await plane.api('Group.DescribeGroup', { ID })).Converged);
-          expect(new Set(plane.members(ID).map(({ instanceType }) => instanceType))).toEqual(new Set([type]));
+  it.for([
+    { stack: 'Shop', flags: [], ids: ['web', 'managers'] },
+    // The first case has compiled all apps.
+    { stack: 'Web', flags: ['--app', 'node out/web.js'], ids: ['site'] },
+    { stack: 'Etcd', flags: ['--app', 'node out/etcd.js'], ids: ['store'] },
+  ])(
+    'compiles and synthesizes $stack, whose groups converge, roll and are destroyed',
+    async ({ stack, flags, ids }, { skip }) => {
+      skip(unreachable !== undefined);
+      const { status, said } = run(app, 'npx', 'cdk', 'synth', '--quiet', ...flags);
+      expect(said).not.toMatch(/error|holdfast:/i);
+      expect(status).toBe(0);
+      const { facts, groups } = synthesized(stack, 'eu-west-1');
+      expect(groups.map(({ id }) => id)).toEqual(ids);
+      const plane = await startLocalPlane();
+      try {
+        for (const { Kind, ID, Fields } of facts)
+          expect(await addThing(plane.cloud, Kind, ID, Fields)).toEqual([]);
+        for (const type of ['t3.small', 't3.medium']) {
+          const Specs = groups.map(({ id, properties }) => ({
+            ID: id,
+            Properties: JSON.parse(JSON.stringify(properties).replace('t3.small', type)),
+          }));
+          await plane.api('Group.CommitGroups', { Specs });
+          for (const { id: ID } of groups) {
+            await plane.until(ID, async () => (await plane.api('Group.DescribeGroup', { ID })).Converged);
+            expect(new Set(plane.members(ID).map(({ instanceType }) => instanceType))).toEqual(
+              new Set([type]),
+            );
+          }
         }
+        for (const { id: ID } of groups) await plane.api('Group.Destroy', { ID });
+        for (const { id: ID } of groups) await plane.until(ID, async () => plane.members(ID).length === 0);
+      } finally {
+        await plane.stop();
       }
-      for (const { id: ID } of groups) await plane.api('Group.Destroy', { ID });
-      for (const { id: ID } of groups) await plane.until(ID, async () => plane.members(ID).length === 0);
-    } finally {
-      await plane.stop();
-    }
-  });
+    },
+  );
 
   it('does not compile with a key that is misspelled', ({ skip }) => {
     skip(unreachable !== undefined);
