@@ -18,9 +18,11 @@ export const adviceResumesAt = ({ members, now }: Facts): Instant | undefined =>
     leavingBy?.kind === 'advice' ? [{ launchedAt, at: leavingBy.at }] : [],
   );
   const first = advised.reduce((earliest, { at }) => Math.min(earliest, at), Number.POSITIVE_INFINITY);
-  // EC2 reports launch times in whole seconds.
+  const oldest = advised.find(({ at }) => at === first)?.launchedAt ?? first;
+  // Launches and events have their times in whole seconds, so a stand-in's recommendation can have the time of the first.
   const standIns = advised.filter(
-    ({ launchedAt, at }) => at > first && launchedAt + 1000 > first && at - launchedAt < SOON_MS,
+    ({ launchedAt, at }) =>
+      (at > first || launchedAt > oldest) && launchedAt + 1000 > first && at - launchedAt < SOON_MS,
   );
   const [, second] = standIns.map(({ at }) => at).sort((a, b) => b - a);
   return second !== undefined && !now.reached(second + PAUSE_MS) ? second + PAUSE_MS : undefined;
