@@ -1,6 +1,6 @@
 import { budgetOf } from '../../../core/spec/amount.js';
 import { changedKeys } from '../../../core/spec/changed-keys.js';
-import { declaredSize } from '../../../core/spec/group-spec.js';
+import { declaredSize, type GroupSpec } from '../../../core/spec/group-spec.js';
 import { plural } from '../../../core/text/plural.js';
 import type { CommitEffects } from '../commit-effects.js';
 import { explainAdopted } from './explain-members.js';
@@ -9,13 +9,10 @@ import { explainAdopted } from './explain-members.js';
 export const explainChanges = (commit: CommitEffects): readonly string[] => {
   const { parsed, before, adoption, record, becomes: revision, members, begins, rollsAnew } = commit;
   const outdated = begins ? members.outdated : 0;
-  const size = declaredSize(revision.spec.allocation);
   const hashes = { from: before?.spec.configHash ?? parsed.spec.configHash, to: parsed.spec.configHash };
   const keys = changedKeys(before?.properties ?? parsed.properties, parsed.properties, hashes);
   const adopted = adoption.ids.length;
   const foreign = record?.foreign.length ?? 0;
-  const noneLeft =
-    outdated > 0 && budgetOf(revision.spec).floor === 0 && budgetOf(revision.spec).ceiling === size;
   return [
     adopted > 0 ? `Adopting ${plural(adopted, 'instance')}` : '',
     explainAdopted(members, revision),
@@ -27,8 +24,20 @@ export const explainChanges = (commit: CommitEffects): readonly string[] => {
       ? `Rolls because of an earlier change or restart, which left ${plural(outdated, 'instance')} outdated`
       : '',
     ...keys.quiet.map((key) => `Changes without a roll: ${key}`),
-    noneLeft && size > 0 ? `size ${size}, surge 0: for a time no instance may be running` : '',
+    outdated > 0 ? explainOutage(revision.spec) : '',
   ].filter((line) => line !== '');
+};
+
+/** A surge alone keeps nothing running: the old instances are terminated as soon as the minimum available allows it. */
+const explainOutage = (spec: GroupSpec): string => {
+  const size = declaredSize(spec.allocation);
+  const { floor, ceiling } = budgetOf(spec);
+  if (size === 0 || floor > 0) return '';
+  const remedy =
+    spec.allocation.kind === 'size'
+      ? '; to avoid that, set MaxSurge: 1 with MaxUnavailable: 0 in Updating'
+      : '';
+  return `size ${size}, surge ${ceiling - size}: for a time no instance may be running${remedy}`;
 };
 
 export const explainMovedImages = ({ stored: { pins }, resolved }: CommitEffects): readonly string[] =>
