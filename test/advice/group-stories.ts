@@ -6,6 +6,7 @@ import { denyTags } from '../support/tag-policy.js';
 import type { World } from '../support/world.js';
 import { holdfast, untilReported } from './operator.js';
 import { type Ec2Story, fault, ID, instanceOf, refusing, type Stories } from './story.js';
+import { STUCK_STORIES } from './stuck-stories.js';
 
 const web = (ImageId = 'ami-0abc', Updating: Json = {}) =>
   cattle(ID, 2, { run: { ImageId }, properties: { Updating } });
@@ -125,15 +126,7 @@ export const GROUP_STORIES: Stories<GroupCause> = {
       steps: ['account volume', `group resume ${ID}`],
     },
   ],
-  'rollout-stuck': {
-    group: web(),
-    begin: async (world, [Instance]) => {
-      await world.api('Group.SetAside', { ID, Instance, As: 'protected', Reason: 'a job' });
-      await world.commit(web('ami-0def', { DrainTimeout: '1m', HealthTimeout: '5m' }));
-      return {};
-    },
-    steps: [`group rollback ${ID}`],
-  },
+  'rollout-stuck': STUCK_STORIES,
   'rollout-stopped': {
     group: web(),
     begin: async (world) => {

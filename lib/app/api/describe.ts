@@ -77,7 +77,7 @@ export const describe = async (
     sweepFailure: unobserved === undefined ? undefined : await currentSweepFailure(runtime),
     status: withSignedRollback(runtime, record, {
       ...planned,
-      ...rolloutState(record, record.rollout, revision.spec, now),
+      ...rolloutState(record, record.rollout, status.rolloutProgress, now),
     }),
     declared: declaredSize(allocation),
     counts: countMembers(entries, record.orders, allocation),

@@ -8,7 +8,6 @@ import type {
   SweepInstructions,
 } from '../../core/group/group-status.js';
 import { MAX_WOULD_DO } from '../../core/group/item-size.js';
-import { isPresent } from '../../core/member/instance.js';
 import { undoneProblems } from '../../core/plan/find-problems.js';
 import { firstOf } from '../../core/plan/zones-left.js';
 import type { Plan } from '../../core/plan.js';
@@ -22,7 +21,6 @@ import { followsLoad } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import { otherCounts } from '../../core/state/member-counts.js';
 import { worstFirst } from '../../core/state/problem.js';
-import { rolloutState } from '../../core/state/rollout-state.js';
 import { storedWaits } from '../../core/state/stored-waits.js';
 import { SWEEP_MS } from '../../ports/outbox.js';
 import { asksNodes } from '../health/ask-flavor.js';
@@ -31,6 +29,7 @@ import { limitsInForce } from '../window/limits-in-force.js';
 import { certificateStatus } from './cluster/certificate-status.js';
 import { diskStatus } from './cluster/disk-faults.js';
 import type { PassState } from './pass-state.js';
+import { rolloutStatus } from './rollout/rollout-status.js';
 import { heldTags } from './tags/update-tags.js';
 import { volumesHeld } from './volumes/look-at-volumes.js';
 
@@ -38,7 +37,6 @@ import { volumesHeld } from './volumes/look-at-volumes.js';
 export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupStatus => {
   const { declared, instances, healthy, upToDate } = plan.counts;
   const before = state.group.status;
-  const isCopying = state.records.some((record) => record.copy !== undefined && isPresent(record));
   const instancePlugin = instancePluginOf(state.revision.spec);
   const since = plan.divergence > 0 ? (before.divergentSince ?? now) : undefined;
   const until = plan.divergence === 0 && before.divergentSince !== undefined ? now : before.divergentUntil;
@@ -69,7 +67,7 @@ export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupSt
     ...backupStatus(state, now),
     ...certificateStatus(state),
     ...diskStatus(state),
-    ...rolloutState(state.group, plan.rollout, state.revision.spec, now, isCopying),
+    ...rolloutStatus(state, plan, now),
     ...stateFacts(state, plan),
   };
 };

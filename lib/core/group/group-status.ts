@@ -8,6 +8,7 @@ import type { FollowedLoad } from '../scaling/load-changed.js';
 import type { Cause } from '../state/cause.js';
 import type { OtherCounts } from '../state/member-counts.js';
 import type { Problem } from '../state/problem.js';
+import type { RolloutProgress } from '../state/rollout-progress.js';
 import type { LineTag } from '../state/status-line.js';
 import type { StoredWait } from '../state/stored-waits.js';
 import type { ZoneFailure } from '../zones/zone-failure.js';
@@ -88,6 +89,8 @@ export interface StatusReport {
     readonly why?: string;
     readonly problem?: Problem;
   };
+  /** Set while the rollout runs. */
+  readonly rolloutProgress?: RolloutProgress;
   /** The declared revision is the result of an automatic rollback, which ended at this time. */
   readonly rolledBack?: { readonly at: Instant; readonly details: Pick<Problem, 'why' | 'instance'> };
   /** The cluster's own alarm, such as a full database. */

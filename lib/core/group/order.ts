@@ -118,7 +118,13 @@ export interface DrainOrder {
   /** A description of the steps that failed. */
   readonly trouble?: string;
   /** The current step's last command that expired or that its node could not start, and when the step is sent again. */
-  readonly unstarted?: { readonly reason: string; readonly retryAt: Instant; readonly expired?: true };
+  readonly unstarted?: {
+    readonly reason: string;
+    readonly retryAt: Instant;
+    readonly expired?: true;
+    /** The node's clock is ahead. */
+    readonly clock?: true;
+  };
   /** Since when a flavor plugin has not answered. */
   readonly silentSince?: Instant;
   readonly at: Instant;

@@ -4,6 +4,7 @@ import type { GroupRecord } from '../group/group-record.js';
 import type { Observation } from '../group/observation.js';
 import type { FailureCause, Rollout } from '../rollout.js';
 import type { GroupSpec, Revision } from '../spec/group-spec.js';
+import type { Obstacle } from '../state/rollout-progress.js';
 import { isPastDeadline } from './rollout-clock.js';
 
 /** Why a rollout cannot go on as it is: `hold` for now, or `fail`. */
@@ -12,6 +13,7 @@ export interface Trouble {
   readonly why: string;
   /** The failure that exceeded `MaxFailures`. */
   readonly cause?: FailureCause;
+  readonly obstacle?: Obstacle;
 }
 
 /**
@@ -44,13 +46,23 @@ const alarmTrouble = (
   states: Observation['alarms'] = 'unreadable',
 ): Trouble | undefined => {
   if (names.length === 0) return undefined;
-  if (states === 'unreadable') return { kind: 'hold', why: 'its alarms cannot be read' };
+  if (states === 'unreadable')
+    return { kind: 'hold', why: 'its alarms cannot be read', obstacle: { stuckOn: 'alarms-unreadable' } };
   const raised = names.find((name) => states.get(name) === 'ALARM');
-  if (raised !== undefined) return { kind: 'fail', why: `alarm "${raised}" is in ALARM` };
+  if (raised !== undefined)
+    return {
+      kind: 'fail',
+      why: `alarm "${raised}" is in ALARM`,
+      obstacle: { stuckOn: 'alarm-firing', resource: raised },
+    };
   const unsure = names.find((name) => states.get(name) !== 'OK');
   if (unsure === undefined) return undefined;
-  const what = states.get(unsure) === undefined ? 'does not exist' : 'has no data';
-  return { kind: 'hold', why: `alarm "${unsure}" ${what}` };
+  const exists = states.get(unsure) !== undefined;
+  return {
+    kind: 'hold',
+    why: `alarm "${unsure}" ${exists ? 'has no data' : 'does not exist'}`,
+    obstacle: { stuckOn: exists ? 'alarm-without-data' : 'alarm-missing', resource: unsure },
+  };
 };
 
 export interface Outcome {

@@ -99,6 +99,23 @@ export type GroupCause =
 /** The names are released: `status --json` has them. Each needs its row in `advice`, and a story in `test/advice`. */
 export type CauseKind = LaunchCause | MemberCause | ClusterCause | LeaderCause | GroupCause;
 
+/** The obstacle of a stuck rollout. */
+export type StuckOn =
+  | 'alarm-missing'
+  | 'alarm-without-data'
+  | 'alarm-firing'
+  | 'alarms-unreadable'
+  /** The commands of a drain do not start, because of the node's clock or its agent. */
+  | 'clock'
+  | 'agent'
+  | 'drain'
+  | 'hook'
+  | 'quorum'
+  | 'protection'
+  | 'evacuation'
+  /** New instances fail, and `MaxFailures` or `OnFailure` lets the rollout try again. */
+  | 'failures';
+
 /** Why an action is skipped or a group has a problem. Code reads this, and never the message beside it. */
 export interface Cause {
   readonly kind: CauseKind;
@@ -118,6 +135,7 @@ export interface Cause {
   readonly subnetKey?: string;
   /** With `health-unknown`: the step instead of terminating the member, if that would not work or not be safe. */
   readonly offers?: 'report' | 'nothing';
+  readonly stuckOn?: StuckOn;
   readonly since?: Instant;
   /** When Holdfast tries again, or the cause expires. */
   readonly retryAt?: Instant;

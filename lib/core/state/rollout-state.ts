@@ -1,33 +1,26 @@
 import type { Instant } from '../base/ids.js';
-import { freezeInForce } from '../group/freeze.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { GroupStatus } from '../group/group-status.js';
 import { rollbackTarget } from '../revision/rollback-target.js';
 import { failureOf } from '../rollout/rollout-failures.js';
 import { isHeld, isPausedForCapacity, isRolling, type Rollout, waitsForApproval } from '../rollout.js';
-import type { GroupSpec } from '../spec/group-spec.js';
+import { repeats } from '../text/repeats.js';
 import type { Problem } from './problem.js';
-
-/** A rollout is stuck after no progress for this many times the drain and health timeouts of one instance. */
-const PATIENCE = 2;
+import { type RolloutProgress, unchangedProgress } from './rollout-progress.js';
 
 /** The part of a group's status that describes its rollout. It is empty after a success, and after a later commit. */
 export const rolloutState = (
   group: GroupRecord,
   rollout: Rollout | undefined,
-  { updating }: Pick<GroupSpec, 'updating'>,
+  progress: RolloutProgress | undefined,
   now: Instant,
-  isCopying = false,
 ): Pick<GroupStatus, 'rollout' | 'rolledBack'> => {
   if (rollout === undefined || (rollout.endedAt !== undefined && rollout.to !== group.revision)) return {};
   if (rollout.startedAt < (group.createdAgain?.at ?? 0)) return {};
   const { status, endedAt = now } = rollout;
   if (status === 'rolled-back') return { rolledBack: { at: endedAt, details: failureDetails(rollout) } };
   if (!isRolling(rollout) && !isHeld(rollout)) return {};
-  const patience = PATIENCE * (updating.drainTimeoutSeconds + updating.healthTimeoutSeconds) * 1000;
-  // A copy that takes too long is a problem of its own.
-  const waits = isCopying || freezeInForce(group, now) !== undefined || now < (rollout.until ?? now);
-  const found = problemOf(rollout, !waits && now - rollout.progressedAt > patience);
+  const found = isRolling(rollout) ? stuckProblem(rollout, progress) : heldProblem(rollout);
   if (found === undefined) return { rollout: { status, stuck: false, why: progressText(rollout) } };
   const stuck = status !== 'stopped' && found.name !== 'awaiting approval';
   const back = 'why' in rollbackTarget(group) ? {} : { canRollBack: true as const };
@@ -42,13 +35,23 @@ const failureDetails = (rollout: Rollout): Pick<Problem, 'why' | 'instance'> => 
   return { why: `revision ${revision} failed: ${why}`, ...(instance === undefined ? {} : { instance }) };
 };
 
-const problemOf = (rollout: Rollout, isStill: boolean): Problem | undefined => {
-  const { status, reason, waitsFor, failures } = rollout;
+const stuckProblem = (rollout: Rollout, progress: RolloutProgress | undefined): Problem | undefined => {
+  const { stuckSince: since, obstacle: { why, ...obstacle } = {} } =
+    unchangedProgress(progress, rollout) ?? {};
+  if (since === undefined) return undefined;
+  const waits = rollout.waitsFor || rollout.reason;
+  return {
+    name: 'rollout stuck',
+    why: `${progressText(rollout)}; waits: ${waits}${why === undefined || repeats(waits, why) ? '' : `; last attempt: ${why}`}`,
+    cause: { kind: 'rollout-stuck', ...obstacle, since },
+  };
+};
+
+const heldProblem = (rollout: Rollout): Problem => {
+  const { status, reason, failures } = rollout;
   // A rollback and a resume reset the count, so an older cause is not this failure's.
   const lastFailure = failures > 0 ? rollout.lastFailure : undefined;
   const progress = progressText(rollout);
-  if (status === 'running' || status === 'rolling-back')
-    return isStill ? { name: 'rollout stuck', why: `${progress}; waits: ${waitsFor || reason}` } : undefined;
   if (waitsForApproval(rollout)) return { name: 'awaiting approval', why: progress };
   if (rollout.failedRevision !== undefined && status !== 'stopped')
     return {

@@ -18,6 +18,7 @@ export const withUnstarted = (
     reason: node === undefined ? reason : `on ${node}, ${reason}`,
     retryAt: state.runtime.clock.now() + (order.unstarted === undefined ? 0 : RETRY_MS),
     ...(unstarted === 'agent' ? {} : { expired: true }),
+    ...(unstarted === 'clock' && { clock: true }),
   },
 });
 

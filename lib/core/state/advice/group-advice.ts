@@ -14,6 +14,7 @@ import {
   wait,
   waitForRetry,
 } from './step.js';
+import { stuckSteps } from './stuck-advice.js';
 
 const correctConfig = (it: Incident) =>
   edit(it, 'Instance.Properties', 'correct what the failed revision changed, here or in Flavor');
@@ -48,7 +49,7 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
       !isEdited && correctConfig(it),
     ];
   },
-  'rollout-stuck': (it) => [describe(it), rollBack(it), ...(it.because ?? [])],
+  'rollout-stuck': stuckSteps,
   'rollout-stopped': (it) => [run(`group resume ${it.group}`, 'continues the rollout'), rollBack(it)],
   'rollout-without-capacity': (it) => [
     rollBack(it),

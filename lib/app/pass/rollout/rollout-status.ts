@@ -1,0 +1,58 @@
+import type { Instant } from '../../../core/base/ids.js';
+import type { GroupStatus } from '../../../core/group/group-status.js';
+import { isWaiting } from '../../../core/member/hooks.js';
+import type { Plan } from '../../../core/plan.js';
+import { troubleOf } from '../../../core/rollout/rollout-trouble.js';
+import { isRolling, type Rollout } from '../../../core/rollout.js';
+import { type Obstacle, rolloutProgress } from '../../../core/state/rollout-progress.js';
+import { rolloutState } from '../../../core/state/rollout-state.js';
+import type { PassState } from '../pass-state.js';
+
+/** The part of the status that describes the rollout, with its progress and its obstacle. */
+export const rolloutStatus = (
+  state: PassState,
+  plan: Plan,
+  now: Instant,
+): Pick<GroupStatus, 'rollout' | 'rolledBack' | 'rolloutProgress'> => {
+  const { group, revision, records } = state;
+  const { rollout } = plan;
+  if (!isRolling(rollout)) return rolloutState(group, rollout, undefined, now);
+  const { obstacle: known, ...reached } = rolloutProgress(group, rollout, revision.spec, records, now);
+  const obstacle =
+    troubleOf(rollout, revision.spec, state, now)?.obstacle ??
+    drainObstacle(state, known) ??
+    waitObstacle(state, plan) ??
+    failureObstacle(rollout);
+  const progress = { ...reached, ...(obstacle && { obstacle }) };
+  return { ...rolloutState(group, rollout, progress, now), rolloutProgress: progress };
+};
+
+/** A new attempt has no error yet, so the obstacle of the last one stays while drains are retried. */
+const drainObstacle = ({ group, kept }: PassState, known: Obstacle | undefined): Obstacle | undefined => {
+  const drains = group.orders.filter((order) => order.kind === 'drain');
+  for (const { unstarted, instance } of drains)
+    if (unstarted !== undefined)
+      return { stuckOn: unstarted.clock ? 'clock' : 'agent', resource: instance, why: unstarted.reason };
+  const [refused] = kept ?? [];
+  const isAboutCommands = known?.stuckOn === 'clock' || known?.stuckOn === 'agent';
+  if (refused !== undefined)
+    return isAboutCommands ? known : { stuckOn: 'drain', resource: refused[0], why: refused[1] };
+  if (drains.length > 0 && (isAboutCommands || known?.stuckOn === 'drain')) return known;
+  const hooked = drains.find(({ hook }) => isWaiting(hook));
+  return hooked && { stuckOn: 'hook', resource: hooked.instance };
+};
+
+const waitObstacle = ({ records }: PassState, { waits }: Plan): Obstacle | undefined => {
+  const own = waits.filter(({ work }) => work.cause === 'rollout');
+  const memberOf = (reason: string) => own.find((it) => it.reason === reason)?.work.instances?.[0];
+  if (memberOf('quorum') !== undefined) return { stuckOn: 'quorum' };
+  const [guarded, bound] = [memberOf('protection'), memberOf('zone')];
+  if (guarded !== undefined) return { stuckOn: 'protection', resource: guarded };
+  const zone = records.find(({ id }) => id === bound)?.zone;
+  return zone === undefined ? undefined : { stuckOn: 'evacuation', resource: zone };
+};
+
+const failureObstacle = ({ failures, lastFailure }: Rollout): Obstacle | undefined =>
+  failures > 0 && lastFailure !== undefined
+    ? { stuckOn: 'failures', resource: lastFailure.instance, why: lastFailure.why }
+    : undefined;

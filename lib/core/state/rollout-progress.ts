@@ -1,0 +1,72 @@
+/** Decides whether a rollout is stuck (docs/internals/protocol/rollouts.md#stuck-rollouts). */
+
+import type { Instant } from '../base/ids.js';
+import type { GroupRecord } from '../group/group-record.js';
+import { type InstanceRecord, isPresent } from '../member/instance.js';
+import { isOutdated } from '../member/outdated.js';
+import type { Rollout } from '../rollout.js';
+import type { GroupSpec } from '../spec/group-spec.js';
+import type { Cause } from './cause.js';
+
+/** A rollout is stuck after no progress for this many times the drain and health timeouts of one instance. */
+const PATIENCE = 2;
+
+/** The obstacle of a rollout, for the advice. `why` is set if the rollout's own wait may not name it. */
+export type Obstacle = Pick<Cause, 'stuckOn' | 'resource'> & { readonly why?: string };
+
+/** The furthest point that a running rollout has reached. Its own counts fall and rise again with each retry. */
+export interface RolloutProgress {
+  /** The `stageOf` the rollout. */
+  readonly stage: string;
+  /** The most verified members in that stage, and the fewest outdated ones since then. */
+  readonly replaced: number;
+  readonly outdated: number;
+  /** The patience runs from this time. */
+  readonly at: Instant;
+  readonly stuckSince?: Instant;
+  readonly obstacle?: Obstacle;
+}
+
+const stageOf = ({ number, status, phase, checkpoints }: Rollout): string =>
+  `${number} ${status} ${phase} ${checkpoints}`;
+
+/** The stored progress, unless the rollout has advanced since. */
+export const unchangedProgress = (
+  stored: RolloutProgress | undefined,
+  rollout: Rollout,
+): RolloutProgress | undefined =>
+  stored?.stage === stageOf(rollout) && rollout.replaced <= stored.replaced ? stored : undefined;
+
+export const rolloutProgress = (
+  group: GroupRecord,
+  rollout: Rollout,
+  { updating }: Pick<GroupSpec, 'updating'>,
+  records: readonly InstanceRecord[],
+  now: Instant,
+): RolloutProgress => {
+  const before = unchangedProgress(group.status.rolloutProgress, rollout);
+  if (before?.stuckSince !== undefined) return before;
+  const members = records.filter((it) => isPresent(it) && it.warm === undefined);
+  const terminated = new Set(group.orders.flatMap((it) => (it.kind === 'destroy' ? it.instance : [])));
+  const left = members.filter((it) => isOutdated(it, group) && !terminated.has(it.id)).length;
+  const { replaced = rollout.replaced, outdated = left, at: earlier = rollout.progressedAt } = before ?? {};
+  // A copy that takes too long is a problem of its own.
+  const at = left < outdated || members.some(({ copy }) => copy !== undefined) ? now : earlier;
+  const { waitUntil = 0, heldUntil = 0, heldSince, resumedAt, until = 0 } = rollout;
+  const patience = PATIENCE * (updating.drainTimeoutSeconds + updating.healthTimeoutSeconds) * 1000;
+  const dueAt = Math.max(at, waitUntil, heldUntil, resumedAt) + patience;
+  // A drain or a boot that began in time may run until its own deadline, which a hook extends.
+  const isAtWork =
+    now < until &&
+    (group.orders.some((it) => it.kind === 'drain' && it.at <= dueAt) ||
+      members.some((it) => it.proving === rollout.id && it.launchedAt <= dueAt));
+  const isStuck = now > dueAt && heldSince === undefined && !isAtWork;
+  return {
+    ...before,
+    stage: stageOf(rollout),
+    replaced,
+    outdated: Math.min(left, outdated),
+    at,
+    ...(isStuck && { stuckSince: now }),
+  };
+};
