@@ -44,6 +44,7 @@ export function keptOthers({ others }: LocalEc2, keeper: Keeper): SomebodyElse {
     deleteVolume: kept(others.deleteVolume),
     detachVolume: kept(others.detachVolume),
     writeVolume: kept(others.writeVolume),
+    snapshotVolume: kept(others.snapshotVolume),
     tagVolume: kept(others.tagVolume),
   };
 }

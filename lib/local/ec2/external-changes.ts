@@ -5,6 +5,7 @@ import { type InstanceItem, type Tags, truth } from './instance-item.js';
 import { INSTANCE_TYPES } from './instance-types.js';
 import { launch } from './launch.js';
 import { metadataOptionsOf } from './metadata-options.js';
+import { takeSnapshot } from './volumes/snapshots.js';
 import { volumeTruth } from './volumes/volume-item.js';
 
 /**
@@ -52,6 +53,8 @@ export interface SomebodyElse {
   detachVolume(id: string): void;
   /** Overwrites a volume's content. */
   writeVolume(id: string, holds: 'zeros' | 'data'): void;
+  /** Takes a snapshot with the volume's tags, as Data Lifecycle Manager does with `CopyTags`. @returns its ID. */
+  snapshotVolume(id: string): string;
   /** Replaces all tags of a volume. */
   tagVolume(id: string, tags: Tags): void;
 }
@@ -84,6 +87,7 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
     },
     detachVolume: (id) => context.volumes.release(volume(id)),
     writeVolume: (id, holds) => void Object.assign(volume(id), { holds }),
+    snapshotVolume: (id) => takeSnapshot(context, id, volumeTruth(volume(id)).tags).id,
     tagVolume: (id, tags) => context.volumes.change(volume(id), { tags }),
     terminate: (id) => lifecycle.end(known(id), 'somebody'),
     stop: (id) => lifecycle.stop(inState(id, 'running', 'stopped')),

@@ -33,7 +33,14 @@ import { createTags, deleteTags, describeTags } from './tags.js';
 import { terminateInstances } from './terminate-instances.js';
 import { attachVolume, createVolume, modifyVolume } from './volumes/change-volumes.js';
 import { describeVolumes } from './volumes/describe-volumes.js';
-import { type VolumeFacts, type VolumeItem, type VolumeVersion, volumeTruth } from './volumes/volume-item.js';
+import { createSnapshot, describeSnapshots } from './volumes/snapshots.js';
+import {
+  type SnapshotListener,
+  type VolumeFacts,
+  type VolumeItem,
+  type VolumeVersion,
+  volumeTruth,
+} from './volumes/volume-item.js';
 import { volumeRack } from './volumes/volume-store.js';
 import {
   DEFAULT_TIMING,
@@ -98,6 +105,9 @@ export interface LocalEc2 {
   volumes(): readonly VolumeSight[];
   /** The listener runs when an attachment completes. */
   onAttached(listener: (volume: VolumeSight, instance: InstanceSight) => void): void;
+  /** CreateSnapshot answers once the listener has ended. */
+  onSnapshot(listener: SnapshotListener): void;
+  hasSnapshot(id: string): boolean;
   formatVolume(id: string): void;
   /** Called whenever an instance begins to run, also after a stop. */
   onBoot(listener: (instance: InstanceSight) => void | Promise<void>): void;
@@ -205,6 +215,8 @@ export function localEc2(parts: LocalEc2Parts): LocalEc2 {
         const item = state.get(id);
         if (item) listener(volumeSight(volume), sight(item));
       }),
+    onSnapshot: rack.onSnapshot,
+    hasSnapshot: (id) => rack.snapshots.has(id),
     formatVolume: (id) => {
       const item = rack.get(id);
       if (item === undefined) throw new Error(`no volume "${id}"`);
@@ -299,6 +311,8 @@ const operationsOf = (context: Ec2Context): ReadonlyMap<string, (input: unknown)
     AttachVolume: attachVolume(context),
     ModifyVolume: modifyVolume(context),
     DescribeVolumes: describeVolumes(context),
+    CreateSnapshot: createSnapshot(context),
+    DescribeSnapshots: describeSnapshots(context),
     CreateTags: createTags(context),
     DeleteTags: deleteTags(context),
     DescribeTags: describeTags(context),

@@ -13,12 +13,14 @@ import {
 import { join } from 'node:path';
 import type { VolumeSight } from '../ec2/index.js';
 import { mustRun } from './run-program.js';
+import { shellFile } from './shell-file.js';
 
+const COPY_DISK = shellFile(import.meta.url, './copy-disk.sh');
 const GIB = 1_073_741_824;
 /** A new encrypted volume reads as random bytes. Here only its two ends do, where programs look for signatures. */
 const RANDOM_BYTES = 8 * 1_048_576;
 
-type Volume = Pick<VolumeSight, 'id' | 'sizeGib' | 'encrypted' | 'attachment'>;
+type Volume = Pick<VolumeSight, 'id' | 'sizeGib' | 'encrypted' | 'attachment' | 'snapshot'>;
 
 /** A volume as an instance sees it. */
 export interface AttachedDisk {
@@ -38,13 +40,15 @@ export interface RealDisks {
   diskFor(volume: Volume, instance: string): Promise<AttachedDisk>;
   /** Releases an instance's disks. Call it once the instance and its mounts are gone. */
   release(instance: string): Promise<void>;
+  /** Copies a volume's data to a snapshot. @param pidOf finds process 1 of the instance that uses the volume. */
+  snapshot(volume: string, snapshot: string, pidOf: (instance: string) => number | undefined): Promise<void>;
   /** Enlarges an attached disk to the size of its volume. */
   grow(volume: Volume): Promise<void>;
   /** Detaches the loop devices, and keeps the files. */
   stop(): Promise<void>;
 }
 
-/** @param folder holds one file for each volume, named by its ID. */
+/** @param folder holds one file for each volume and snapshot, named by its ID. */
 export const realDisks = (folder: string): RealDisks => {
   /** Each volume's loop device, the descriptor that keeps it attached, and the instance that uses it. */
   const loops = new Map<
@@ -56,11 +60,22 @@ export const realDisks = (folder: string): RealDisks => {
     loops.delete(id);
     if (loop !== undefined) closeSync(loop.held);
   };
-  const loopFor = async ({ id, sizeGib, encrypted }: Volume, instance: string): Promise<string> => {
+  /** Copies run one at a time: a file system cannot be frozen twice, and a new volume needs its snapshot complete. */
+  let copying: Promise<unknown> = Promise.resolve();
+  const copy = async (from: string, to: string, ...mounted: readonly string[]): Promise<void> => {
+    const [source, target] = [join(folder, from), join(folder, to)];
+    const copied = copying.then(async () => {
+      if (existsSync(source)) await mustRun('bash', ['-c', COPY_DISK, 'copy', source, target, ...mounted]);
+    });
+    copying = copied.catch(() => {});
+    await copied;
+  };
+  const loopFor = async ({ id, sizeGib, encrypted, snapshot }: Volume, instance: string): Promise<string> => {
     const known = loops.get(id);
     if (known?.instance === instance) return known.device;
     detach(id);
     const file = join(folder, id);
+    if (snapshot !== undefined && !existsSync(file)) await copy(snapshot, id);
     const isNew = !existsSync(file);
     const image = openSync(file, isNew ? 'w' : 'r+', 0o600);
     for (const at of isNew && encrypted ? [0, sizeGib * GIB - RANDOM_BYTES] : [])
@@ -79,6 +94,10 @@ export const realDisks = (folder: string): RealDisks => {
       serial: serialOf(volume.id),
       device: await loopFor(volume, instance),
     }),
+    snapshot: (volume, snapshot, pidOf) => {
+      const { device = '', instance = '' } = loops.get(volume) ?? {};
+      return copy(volume, snapshot, device, String(pidOf(instance) ?? ''));
+    },
     grow: async ({ id, sizeGib }) => {
       const [loop, file] = [loops.get(id), join(folder, id)];
       if (loop === undefined || statSync(file).size >= sizeGib * GIB) return;

@@ -25,18 +25,19 @@ export type RealSight = Pick<
 
 /** The part of a cloud that real machines need. */
 export interface RealCloud extends Pick<LocalCloud, 'clock'> {
-  readonly ec2: Pick<LocalEc2, 'world'> & {
-    readonly others: Pick<SomebodyElse, 'impair' | 'shutDown'>;
-    instances(): readonly RealSight[];
-    instance(id: string): RealSight | undefined;
-    /** The listeners behave as in `LocalEc2`. */
-    onBoot(listener: (instance: RealSight) => void | Promise<void>): void;
-    onHalt(listener: (instance: RealSight) => void): void;
-    onEnd(listener: (instance: RealSight) => void | Promise<void>): void;
-    /** Volumes that outlive instances; absent where there are none. */
-    volumes?(): readonly VolumeSight[];
-    onAttached?(listener: (volume: VolumeSight, instance: RealSight) => void): void;
-  };
+  readonly ec2: Pick<LocalEc2, 'world'> &
+    Partial<Pick<LocalEc2, 'onSnapshot' | 'hasSnapshot'>> & {
+      readonly others: Pick<SomebodyElse, 'impair' | 'shutDown'>;
+      instances(): readonly RealSight[];
+      instance(id: string): RealSight | undefined;
+      /** The listeners behave as in `LocalEc2`. */
+      onBoot(listener: (instance: RealSight) => void | Promise<void>): void;
+      onHalt(listener: (instance: RealSight) => void): void;
+      onEnd(listener: (instance: RealSight) => void | Promise<void>): void;
+      /** Volumes that outlive instances; absent where there are none. */
+      volumes?(): readonly VolumeSight[];
+      onAttached?(listener: (volume: VolumeSight, instance: RealSight) => void): void;
+    };
   /** Clients whose calls are this principal's: `node/` and an instance's id. */
   clients(principal: string): Pick<Clients, 'ssm' | 's3'>;
 }
@@ -241,6 +242,9 @@ export async function startRealNodes(options: RealNodesOptions): Promise<RealNod
   ec2.onAttached?.(
     (volume, { id }) => void plugIn(volume, id).catch(report(`the disk ${volume.id} of ${id}`)),
   );
+  ec2.onSnapshot?.(({ id, volume }) =>
+    kept.snapshot(volume, id, (user) => machines.get(user)?.instance.pid).catch(report(`the snapshot ${id}`)),
+  );
   // The boot is not awaited, so machines boot in parallel.
   ec2.onBoot((sight) => void boot(sight));
   ec2.onHalt((sight) => void end(sight, () => machines.get(sight.id)?.instance.shutDown()));
@@ -254,7 +258,8 @@ export async function startRealNodes(options: RealNodesOptions): Promise<RealNod
   );
   const running = ec2.instances().filter(({ state }) => state === 'running');
   const isHere = (id: string) => ec2.instance(id) !== undefined && ec2.instance(id)?.state !== 'terminated';
-  removeDisks(volumes, (id) => ec2.volumes?.().some((it) => it.id === id && it.state !== 'deleted') ?? false);
+  const isVolume = (id: string) => ec2.volumes?.().some((it) => it.id === id && it.state !== 'deleted');
+  removeDisks(volumes, (id) => Boolean(isVolume(id) || ec2.hasSnapshot?.(id)));
   removeDisks(disks, (id) => id === VOLUMES || isHere(id));
   await Promise.all(running.map(boot));
   const growing = setInterval(() => {

@@ -19,7 +19,7 @@ import { volumeShape } from './volume-shape.js';
 /** The scope of volume tokens, which is separate from those of launches. */
 const TOKENS = 'volumes';
 
-/** The assumed size of a snapshot, if the request gives none. */
+/** The assumed size of a snapshot that was not taken here. Such IDs are accepted, so that a document for AWS runs unchanged. */
 const SNAPSHOT_GIB = 8;
 
 /**
@@ -37,8 +37,15 @@ export const createVolume =
       throw refusal('MissingParameter', 'The request must contain the parameter size/snapshot');
     if (input.KmsKeyId !== undefined && input.Encrypted !== true)
       throw refusal('InvalidParameterDependency', 'The parameter KmsKeyId requires the parameter Encrypted.');
+    const source = volumes.snapshots.get(snapshot ?? '');
+    if (source !== undefined && input.Size !== undefined && input.Size < source.sizeGib)
+      throw invalidValue(
+        'size',
+        input.Size,
+        `The snapshot '${source.id}' needs at least ${source.sizeGib} GiB.`,
+      );
     const shape = volumeShape({
-      size: input.Size ?? SNAPSHOT_GIB,
+      size: input.Size ?? source?.sizeGib ?? SNAPSHOT_GIB,
       type: input.VolumeType ?? 'gp2',
       iops: input.Iops,
       throughput: input.Throughput,
@@ -56,7 +63,7 @@ export const createVolume =
       sequence: context.nextSequence(),
       zone,
       createdAt: clock.now(),
-      encrypted: input.Encrypted ?? false,
+      encrypted: input.Encrypted === true || source?.encrypted === true,
       ...(input.KmsKeyId === undefined ? {} : { kmsKey: input.KmsKeyId }),
       ...(snapshot === undefined ? {} : { snapshot }),
     };

@@ -47,6 +47,19 @@ export interface VolumeItem {
   formats: number;
 }
 
+/** An EBS snapshot, as plain JSON. The models and the real nodes keep its data. */
+export interface VolumeSnapshot extends Pick<VolumeItem, 'holds'> {
+  readonly id: string;
+  readonly volume: string;
+  readonly at: Instant;
+  readonly sizeGib: number;
+  readonly encrypted: boolean;
+  readonly tags: Tags;
+}
+
+/** Copies the data of a snapshot's volume. */
+export type SnapshotListener = (snapshot: VolumeSnapshot) => void | Promise<void>;
+
 /** The volume's current state, without lag. */
 export const volumeTruth = ({ versions }: VolumeItem): VolumeVersion => {
   const last = versions.at(-1);

@@ -6,9 +6,11 @@ import type { Lifecycle } from '../lifecycle.js';
 import type { Ec2State } from '../state.js';
 import type { Timing } from '../world.js';
 import {
+  type SnapshotListener,
   type VolumeFacts,
   type VolumeItem,
   type VolumeShape,
+  type VolumeSnapshot,
   type VolumeVersion,
   volumeTruth,
 } from './volume-item.js';
@@ -28,6 +30,8 @@ export type VolumeTask = {
 export interface RackSnapshot {
   readonly volumes: readonly VolumeItem[];
   readonly due: readonly VolumeTask[];
+  /** Absent in the state of earlier releases. */
+  readonly snapshots?: readonly VolumeSnapshot[];
 }
 
 /** Volumes that outlive instances. EC2 User Guide, "Amazon EBS volume lifecycle". */
@@ -44,6 +48,11 @@ export interface VolumeRack {
   modify(item: VolumeItem, to: VolumeShape): void;
   /** The listener runs when an attachment completes. */
   onAttached(listener: (volume: VolumeItem, instance: string) => void): void;
+  readonly snapshots: ReadonlyMap<string, VolumeSnapshot>;
+  addSnapshot(snapshot: VolumeSnapshot): void;
+  onSnapshot(listener: SnapshotListener): void;
+  /** Resolves when the listeners have copied the data of the newest snapshot. */
+  snapshotsCopied(): Promise<unknown>;
   snapshot(): RackSnapshot;
   restore(kept: RackSnapshot): void;
 }
@@ -60,6 +69,9 @@ export function volumeRack({ clock, faults, timing, state, lifecycle }: RackPart
   const items = new Map<string, VolumeItem>();
   const tasks = new Set<VolumeTask>();
   const listeners: ((volume: VolumeItem, instance: string) => void)[] = [];
+  const snapshots = new Map<string, VolumeSnapshot>();
+  const copiers: SnapshotListener[] = [];
+  let copying: Promise<unknown> = Promise.resolve();
 
   const schedule = (task: VolumeTask) => {
     tasks.add(task);
@@ -136,11 +148,12 @@ export function volumeRack({ clock, faults, timing, state, lifecycle }: RackPart
     get: (id) => items.get(id),
     make: (facts, shape, tags) => {
       const now = clock.now();
+      const unwritten = facts.encrypted ? 'random bytes' : 'zeros';
       const item: VolumeItem = {
         facts,
         versions: [{ ...shape, since: now, state: 'creating', tags }],
         modifiedAt: [],
-        holds: facts.snapshot !== undefined ? 'data' : facts.encrypted ? 'random bytes' : 'zeros',
+        holds: facts.snapshot === undefined ? unwritten : (snapshots.get(facts.snapshot)?.holds ?? 'data'),
         formats: 0,
       };
       items.set(facts.id, item);
@@ -164,14 +177,25 @@ export function volumeRack({ clock, faults, timing, state, lifecycle }: RackPart
     onAttached: (listener) => {
       listeners.push(listener);
     },
+    snapshots,
+    addSnapshot: (snapshot) => {
+      snapshots.set(snapshot.id, snapshot);
+      copying = Promise.all(copiers.map((copy) => copy(snapshot)));
+    },
+    onSnapshot: (listener) => {
+      copiers.push(listener);
+    },
+    snapshotsCopied: () => copying,
     snapshot: () => ({
       volumes: [...items.values()].map((item) => ({
         ...item,
         versions: [{ ...volumeTruth(item), since: item.facts.createdAt }],
       })),
       due: [...tasks],
+      snapshots: [...snapshots.values()],
     }),
-    restore: ({ volumes, due }) => {
+    restore: ({ volumes, due, snapshots: taken = [] }) => {
+      for (const snapshot of taken) snapshots.set(snapshot.id, snapshot);
       for (const item of volumes) items.set(item.facts.id, item);
       for (const task of due) schedule(task);
     },
