@@ -4,6 +4,7 @@ import { bootText } from '../core/spec/boot-text.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import { userDataOf } from '../core/spec/user-data.js';
 import { isStalePlace } from '../core/volumes/newest-data.js';
+import { restoredUnder } from '../core/volumes/restore.js';
 import type { VolumeRecord } from '../core/volumes/volume.js';
 import type { Disk } from '../ports/flavor.js';
 import { flavorContext } from './health/ask-flavor.js';
@@ -52,11 +53,13 @@ export const renderLaunch = (
     ...(slot === undefined ? {} : { slot }),
     ...(networkInterface === undefined ? {} : { networkInterface }),
   };
-  const prepared = flavor?.prepare(
-    spec.flavor.properties,
-    { ...flavorContext(runtime, revision), isStale: isStalePlace({ volumes }, declared, slot) },
-    slot,
-  );
+  const restoredVolume = restoredUnder(flavor?.dataFolder?.(spec.flavor.properties), revision, slot, volumes);
+  const context = {
+    ...flavorContext(runtime, revision),
+    isStale: isStalePlace({ volumes }, declared, slot),
+    restoredVolume,
+  };
+  const prepared = flavor?.prepare(spec.flavor.properties, context, slot);
   const init = withVolumes(runtime, revision, slot, volumes, prepared?.init ?? '');
   return runtime.instances.render({
     group: spec.id,

@@ -1,4 +1,4 @@
-import type { LogicalId } from '../core/base/ids.js';
+import type { LogicalId, VolumeId } from '../core/base/ids.js';
 import { isJsonObject, type Json, type JsonObject } from '../core/base/json.js';
 import { bootText } from '../core/spec/boot-text.js';
 import type { GroupSpec } from '../core/spec/group-spec.js';
@@ -12,8 +12,14 @@ export const ownScript = (
   allocation: GroupSpec['allocation'],
   slot: LogicalId | undefined,
   instance: JsonObject,
+  restoredVolume?: VolumeId,
 ): string | undefined => {
-  const context = { stack: 's'.repeat(128), group: 'g'.repeat(128) as GroupSpec['id'], allocation };
+  const context = {
+    stack: 's'.repeat(128),
+    group: 'g'.repeat(128) as GroupSpec['id'],
+    allocation,
+    restoredVolume,
+  };
   const script = flavor.prepare(properties, context, slot).init || userDataOf(instance);
   const input = isJsonObject(instance.RunInstancesInput) ? instance.RunInstancesInput : {};
   return script === '' && input.LaunchTemplate !== undefined ? undefined : bootText(script);

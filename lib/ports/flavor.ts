@@ -46,6 +46,8 @@ export interface FlavorContext {
   readonly current?: CurrentMembers | undefined;
   /** For a launch: another declared member's volume has newer data. */
   readonly isStale?: boolean;
+  /** For a launch: the volume with the member's data, if it was created from the group's snapshot. */
+  readonly restoredVolume?: VolumeId | undefined;
   /** For a recovery: the view that has shown the loss. */
   readonly loss?: ClusterView | undefined;
 }

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { groupId, instanceId, logicalId } from '../../lib/core/base/ids.js';
+import { groupId, instanceId, logicalId, volumeId } from '../../lib/core/base/ids.js';
 import { cluster } from '../../lib/flavors/cluster/index.js';
 import { scriptOf } from '../../lib/flavors/node/documents.js';
 import type { NodeCommand } from '../../lib/ports/flavor.js';
@@ -37,7 +37,7 @@ const aSite = (hasVolumes: boolean) => {
   mkdirSync(STORE);
   writeFileSync(`${site}/node.sh`, STAND_INS);
   let launched = 0;
-  const launch = (ADDRESS: string, { waiting = 'exit', exitCode = 0 } = {}) => {
+  const launch = (ADDRESS: string, { waiting = 'exit', exitCode = 0, restored = '' } = {}) => {
     const id = instanceId(`i-${++launched}`);
     const [root, DataDir] = [`${site}/${id}`, `${site}/${ADDRESS}`];
     for (const folder of ['run', 'var/log', 'var/lib/holdfast'])
@@ -68,8 +68,9 @@ const aSite = (hasVolumes: boolean) => {
         .judge(COMMANDS, context, [{ id, privateIp: ADDRESS }], { kind: 'output', byInstance })
         .get(id);
     };
-    const Init = `printf $HOLDFAST_FOUNDS >founds; touch $HOLDFAST_DATA_DIR/${id}; exit ${exitCode}`;
-    bash(cluster.prepare({ ...COMMANDS, Init, DataDir }, context).init);
+    const Init = `printf $HOLDFAST_FOUNDS >founds; echo $HOLDFAST_STACK $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; exit ${exitCode}`;
+    const restoredVolume = restored === '' ? undefined : volumeId(restored);
+    bash(cluster.prepare({ ...COMMANDS, Init, DataDir }, { ...context, restoredVolume }).init);
     const read = (file: string) =>
       existsSync(`${root}/${file}`) ? readFileSync(`${root}/${file}`, 'utf8') : undefined;
     return { id, run, check, read, DataDir, founds: read('founds') ?? 'waits' };
@@ -114,6 +115,31 @@ describe('the boot script of the flavor cluster', () => {
     expect(launch(A).founds).toBe('0');
     destroy();
     expect([launch(A).founds, launch(B).founds]).toEqual(['0', 'waits']);
+  });
+
+  it('founds a new cluster on restored data, until an Init has succeeded on that volume', () => {
+    const { launch, destroy } = aSite(true);
+    const [old] = [launch(A), launch(B)];
+    const start = (restored: string, exitCode = 0) => {
+      const { founds, read } = launch(A, { restored, exitCode });
+      return `${founds} ${read('told')?.trim()}`;
+    };
+    destroy();
+    expect([start('vol-1', 3), start('vol-1'), start('vol-1')]).toEqual([
+      '1 us store 1',
+      '1 us store 1',
+      '0 us store 0',
+    ]);
+    expect([launch(B).founds, launch(C).founds]).toEqual(['waits', 'waits']);
+    destroy();
+    expect(start('vol-2')).toBe('1 us store 1');
+    expect(readdirSync(old.DataDir)).toContain(old.id);
+  });
+
+  it('does not start restored data in a cluster that exists', () => {
+    const { launch } = aSite(true);
+    launch(A);
+    expect(launch(A, { restored: 'vol-1' }).founds).toBe('waits');
   });
 
   it('reports a failed Init, and founds on its volume again after a destroy', () => {

@@ -44,7 +44,8 @@ export const forgetVolume = (
 ): Promise<Result<'Volume.Forget'>> =>
   command(runtime, {
     requestId: RequestId,
-    read: () => knownGroup(runtime, ID),
+    // The records of volumes outlive a destroy.
+    read: async () => (await runtime.store.read(groupId(ID))) ?? knownGroup(runtime, ID),
     decide: async (record) => {
       const known = (record.volumes ?? []).find(({ id }) => id === Volume);
       if (known === undefined) throw new RefusedError(`group "${ID}" has no volume "${Volume}" on record`);

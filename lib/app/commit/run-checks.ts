@@ -95,8 +95,7 @@ const CHECKS = {
     earlier.get('launches')?.issues?.length
       ? {}
       : checkInterfaces(runtime, before, revision, { records, adopted: adoption.ids }),
-  volumes: ({ record, current, revision, origin }, runtime) =>
-    explainVolumes(runtime, record, current, revision, origin),
+  volumes: (commit, runtime) => explainVolumes(runtime, commit),
   targetGroups: ({ before, revision }, runtime) => checkTargetGroups(runtime, before, revision),
   loads: ({ before, revision, records }, runtime) => checkLoads(runtime, before, revision, records),
   forecast: ({ record, before, revision, records }, runtime) =>

@@ -167,6 +167,7 @@ const describedVolume = (volume: Volume): VolumeDescription => ({
   type: volume.VolumeType ?? '',
   ...(volume.Iops === undefined ? {} : { iops: volume.Iops }),
   ...(volume.Throughput === undefined ? {} : { throughput: volume.Throughput }),
+  ...(volume.SnapshotId ? { snapshot: volume.SnapshotId } : {}),
   tags: Object.fromEntries((volume.Tags ?? []).map(({ Key, Value }) => [Key ?? '', Value ?? ''])),
   attachments: (volume.Attachments ?? []).flatMap(({ InstanceId, State, AttachTime }) =>
     InstanceId === undefined || State === 'detached'

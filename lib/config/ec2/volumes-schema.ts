@@ -65,7 +65,7 @@ const ebs = z
       .regex(/^snap-[0-9a-zA-Z]+$/, { error: 'must be an id such as "snap-0abc"' })
       .meta({
         ...describeKey(
-          'The snapshot to create new volumes from; immutable once the volumes exist',
+          'The snapshot to create new volumes from; immutable once the volumes exist. With `Quorum: leader` it seeds one member of a new group',
           'snap-0abc',
         ),
         absent: 'none: volumes start empty',

@@ -171,7 +171,7 @@ const volumeFlavorMistakes = (
     const message = `cannot be used with the flavor ${quoted(flavor.name)} yet: its members leave their cluster when they are replaced, and join it as new ones without old data`;
     return [{ path: path('Volumes'), message }];
   }
-  const misplaced = clusterMistakes(parsed.data, flavor, properties);
+  const misplaced = clusterMistakes(parsed.data, flavor, properties, allocation);
   if (misplaced.length > 0) return misplaced;
   const disks = declaredVolumes(instance).map(
     ({ mount, beforeServices }): Disk => ({
@@ -182,8 +182,9 @@ const volumeFlavorMistakes = (
       ...(beforeServices ? { beforeServices } : {}),
     }),
   );
+  const seed = Object.values(parsed.data).some(({ Ebs }) => Ebs.SnapshotId) ? SAMPLE : undefined;
   for (const slot of allocation.logicalIds) {
-    const script = ownScript(flavor, properties, allocation, slot, instance);
+    const script = ownScript(flavor, properties, allocation, slot, instance, seed);
     if (script === undefined)
       return [
         {
@@ -213,23 +214,50 @@ const clusterMistakes = (
   volumes: VolumesProperties,
   flavor: Flavor,
   properties: Json,
+  allocation: GroupSpec['allocation'],
 ): readonly Mistake[] => {
   const folder = flavor.dataFolder?.(properties);
   if (folder === undefined) return [];
   const all = Object.entries(volumes);
-  const copied = all.flatMap(([name, { Ebs }]) =>
-    Ebs.SnapshotId === undefined
-      ? []
-      : [
-          {
-            path: path('Volumes', name, 'Ebs', 'SnapshotId'),
-            message: `cannot be used with the flavor ${quoted(flavor.name)}: all members would begin as the same one`,
-          },
-        ],
+  const copied = snapshotMistakes(
+    volumes,
+    flavor,
+    flavor.quorum(properties, allocation)?.leader !== undefined,
   );
   if (all.some(([, { Mount }]) => `${folder}/`.startsWith(`${Mount}/`))) return copied;
   const message = `must have one that is mounted at or above ${quoted(folder)}, where the flavor ${quoted(flavor.name)} keeps the data of a member${SYSTEM.test(folder) ? ': name another DataDir, below a volume' : ''}`;
   return [{ path: path('Volumes'), message }, ...copied];
+};
+
+/** Only a cluster with a leader can be founded from one member's snapshots. Its other members get empty volumes. */
+const snapshotMistakes = (
+  volumes: VolumesProperties,
+  flavor: Flavor,
+  hasLeader: boolean,
+): readonly Mistake[] => {
+  const all = Object.entries(volumes);
+  if (all.every(([, { Ebs }]) => Ebs.SnapshotId === undefined)) return [];
+  return all.flatMap(([name, { Ebs }]) => {
+    const wrong = (key: string, message: string) => [{ path: path('Volumes', name, 'Ebs', key), message }];
+    if (Ebs.SnapshotId === undefined)
+      return hasLeader
+        ? wrong(
+            'SnapshotId',
+            'is missing: a member is restored with all of its volumes, from snapshots of one moment',
+          )
+        : [];
+    if (!hasLeader)
+      return wrong(
+        'SnapshotId',
+        `cannot be used with the flavor ${quoted(flavor.name)}${flavor.name === 'cluster' ? ' without "Quorum": "leader"' : ''}: all members would begin as the same one`,
+      );
+    return Ebs.VolumeSize === undefined
+      ? wrong(
+          'VolumeSize',
+          "is missing; give at least the snapshot's GiB, because the other members get empty volumes",
+        )
+      : [];
+  });
 };
 
 export const volumeRules: KeyRules = {

@@ -109,6 +109,7 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   finished: { writer: 'pass', unwatch: 'kept', destroy: 'reset', woken: 'dropped' },
   tried: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
   served: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
+  seeded: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
   backup: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
   scaled: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
   foreign: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },

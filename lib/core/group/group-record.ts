@@ -203,6 +203,8 @@ export interface GroupRecord extends UnwatchMemory {
   readonly volumes?: readonly VolumeRecord[];
   /** Volumes that are being created. */
   readonly volumeOrders?: readonly VolumeOrder[];
+  /** The cluster has had a leader, so its `SnapshotId` seeds no further volume. */
+  readonly seeded?: true;
   readonly breaker: Breaker;
   readonly backoff: Backoff;
   /** The warm pool's own back-off, so that its failures do not delay normal launches. */

@@ -2,6 +2,7 @@ import type { LogicalId } from '../base/ids.js';
 import { OLDEST_READ_MS } from '../member/instance.js';
 import type { VolumeAction } from '../plan.js';
 import type { Revision } from '../spec/group-spec.js';
+import { volumeFor } from '../volumes/restore.js';
 import {
   claimsOf,
   type DeclaredVolume,
@@ -42,7 +43,7 @@ export const disksForSlot = (situation: DiskFacts, slot: LogicalId, revision: Re
     if ((group.volumeOrders ?? []).some((order) => order.slot === slot && order.name === name))
       return deferred('volume', `its volume "${name}" is being created`);
     if (record !== undefined) zones.set(record.zone, record);
-    else if (claims.length === 0) missing.push(volume);
+    else if (claims.length === 0) missing.push(volumeFor(group, revision, slot, volume));
     else return deferred('volume', `its volume "${name}" is being taken over`);
   }
   const [first, second] = zones.values();
@@ -102,5 +103,5 @@ export const newVolume = (slot: LogicalId, volume: DeclaredVolume, zone: string)
   name: volume.name,
   zone,
   volume,
-  reason: `${slot} has no volume "${volume.name}" yet`,
+  reason: `${slot} has no volume "${volume.name}" yet${volume.snapshot ? `; it is created from ${volume.snapshot}` : ''}`,
 });

@@ -42,6 +42,8 @@ export interface VolumeRecord {
   readonly newest?: true;
   /** When a check ended `newest`. */
   readonly staleSince?: Instant;
+  /** In a cluster with a leader: it was created from the group's snapshot, so its first instance founds a new cluster. */
+  readonly restored?: true;
   /** EC2 accepts no further modification before this time, for this reason. */
   readonly unchangedUntil?: { readonly at: Instant; readonly reason: string };
 }
@@ -77,6 +79,8 @@ export interface VolumeDescription {
   readonly iops?: number;
   readonly throughput?: number;
   readonly tags: Readonly<Record<string, string>>;
+  /** The snapshot that it was created from. */
+  readonly snapshot?: string;
   /** More than one only with Multi-Attach. */
   readonly attachments: readonly VolumeAttachment[];
   /** Several instances may have it at once (Multi-Attach). */

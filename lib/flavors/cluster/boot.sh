@@ -10,7 +10,8 @@ run_init() {
   export_variables
   export HOLDFAST_STALE=0
   [ "$Origin $Release" != 'returned stale' ] || HOLDFAST_STALE=1
-  HOLDFAST_FOUNDS=$1 "$Init" </dev/null
+  IFS=/ read -r _ _ stack group <<<"$Path"
+  HOLDFAST_STACK=$stack HOLDFAST_GROUP=$group HOLDFAST_FOUNDS=$1 HOLDFAST_RESTORED=${2:-0} "$Init" </dev/null
 }
 
 # Data of a member that was interrupted while founding belongs to no cluster yet.
@@ -108,13 +109,15 @@ done
 # The wait has used up some of the time that a new instance has to become healthy. Extend the grace by up to ten minutes.
 GraceUntil=$(($(date +%s) + (SECONDS < 600 ? SECONDS : 600)))
 stage "starting $GraceUntil"
-founds=0
+founds=0 restored=0
 [ "$Origin $Cluster" != "founding $Instance" ] || founds=1
 if [ "$Origin" != returned ]; then
   mark_data "$Origin" && clear_data || fail "cannot write to $DataDir"
   Mark=$Cluster:$Instance
+elif [[ $Mark == *:restored ]]; then
+  founds=1 restored=1 Mark=$Cluster:founder
 fi
-run_init "$founds" || fail "Init exited with $?; see /var/log/holdfast.log"
-[ "$Origin" = returned ] || mark_data "$Mark" || fail "cannot write to $DataDir"
+run_init "$founds" "$restored" || fail "Init exited with $?; see /var/log/holdfast.log"
+[ "$Origin $restored" = "returned 0" ] || mark_data "$Mark" || fail "cannot write to $DataDir"
 for name in Instance Address DataDir Kept Origin Cluster GraceUntil Release; do echo "$name='${!name}'"; done | write_durably "$Started"
 rm -f "$Stage"

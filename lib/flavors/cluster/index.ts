@@ -4,14 +4,14 @@ import { isJsonObject, type Json } from '../../core/base/json.js';
 import { bootText, scriptsAt } from '../../core/spec/boot-text.js';
 import { CLUSTER_COMMANDS } from '../../core/spec/cluster-commands.js';
 import type { Flavor, FlavorContext, NodeCommand } from '../../ports/flavor.js';
-import { bootScript, clusterPath } from '../node/boot-script.js';
+import { bareBootScript, clusterPath } from '../node/boot-script.js';
 import { addressesOf, addressIssues } from '../node/cluster.js';
 import { commandParameter } from '../node/documents.js';
 import { keepScript } from '../node/kept-script.js';
 import { propertyIssues } from '../property-issues.js';
 import { judgeStatus } from '../vanilla/judge.js';
 import { addressOf, answersOf } from './answers.js';
-import { act, BOOT, LIMIT_SECONDS, look } from './documents.js';
+import { act, BOOT_START, bootEnd, LIMIT_SECONDS, look } from './documents.js';
 import { judgeMembers } from './judge.js';
 import { leadershipOf, recoveryMark } from './leader.js';
 import { leaderViewOf } from './leader-view.js';
@@ -55,11 +55,19 @@ export const cluster: Flavor = {
       DataDir,
       Init: INIT_FILE,
       ...(context.isStale && { Stale: '1' }),
+      ...(context.restoredVolume && { Restored: context.restoredVolume }),
       // Only the local cloud reads this, to choose its model.
       ...(hasLeader(properties) && { Quorum: 'leader' }),
     };
     return {
-      init: bootScript('cluster', settings, 'mkdir -p /var/lib/holdfast', ...kept, ...BOOT),
+      init: bareBootScript(
+        'cluster',
+        settings,
+        ...BOOT_START,
+        'mkdir -p /var/lib/holdfast',
+        ...kept,
+        ...bootEnd('Restored' in settings),
+      ),
       tags: {},
     };
   },

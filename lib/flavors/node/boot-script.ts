@@ -3,7 +3,7 @@ import { shellFile } from '../shell-file.js';
 import { exemptFromRestarts } from './needrestart.js';
 
 /** Comments are removed, because user data is limited in size. */
-const NODE = shellFile(import.meta.url, './node.sh').replace(/^#.*\n/gm, '');
+export const NODE = shellFile(import.meta.url, './node.sh').replace(/^#.*\n/gm, '');
 
 /** The functions with which boot scripts download archives. */
 export const FETCH = shellFile(import.meta.url, './fetch.sh');
@@ -20,6 +20,9 @@ export const SECURE = shellFile(import.meta.url, './secure.sh');
 
 /** User data has to be short. */
 export const withoutComments = (script: string): string => script.replace(/^ *#(?!!).*\n/gm, '');
+
+/** Only for scripts in whose quoted text and here-documents indentation has no meaning. */
+export const withoutIndentation = (script: string): string => script.replace(/^ +/gm, '');
 
 /** Functions for members whose data may be on a persistent volume. */
 export const KEPT = shellFile(import.meta.url, './kept.sh');

@@ -66,12 +66,18 @@ const seatOf = (path: string, address: string): string =>
 export const clusterModel = (
   site: Site,
   say?: (line: string) => void,
-): SoftwareModel & { readonly replication: Replication } => {
+): SoftwareModel & {
+  readonly replication: Replication;
+  /** Copies the data of a volume to a snapshot, or that of a snapshot to a volume that has none yet. */
+  copyData(from: string, to: string): void;
+} => {
   const led = replicaSets(site);
   const world = ensembles(site, 'cluster', ELECTION);
   let nodes: Record<string, NodeState> = {};
-  /** The file `.holdfast`, by volume. */
+  /** The file `.holdfast`, by volume or snapshot. */
   let marks: Record<string, string> = {};
+  /** The volumes whose file `.holdfast-restored` names them. */
+  let restored: string[] = [];
   const announced = new Set<string>();
   const markData = ({ volume }: NodeState, mark: string) => {
     if (volume !== undefined) marks[volume] = mark;
@@ -140,6 +146,10 @@ export const clusterModel = (
         world.inherit(machine.id, node.volume);
       }
       if (origin !== 'returned') markData(node, `${node.cluster}:${machine.id}`);
+      if (marks[node.volume ?? '']?.endsWith(':restored')) {
+        led.foundFromData(machine, node.path);
+        markData(node, `${node.cluster}:founder`);
+      }
       node.stage = 'started';
       site.changed();
       return 'done';
@@ -190,7 +200,7 @@ export const clusterModel = (
 
   const boot = async (run: Boot): Promise<void> => {
     const { id, address, disks } = run.machine;
-    const { Path: path = '', Peers = '', DataDir = '', Quorum } = run.software.settings;
+    const { Path: path = '', Peers = '', DataDir = '', Quorum, Restored } = run.software.settings;
     const peers = Peers.split(' ');
     if (!announced.has(path))
       say?.(
@@ -206,6 +216,10 @@ export const clusterModel = (
         isStale: run.software.settings.Stale !== undefined,
         stage: 'booting',
       };
+      if (Restored !== undefined && !restored.includes(Restored)) {
+        restored.push(Restored);
+        markData(nodes[id], `${Restored}:restored`);
+      }
       await start(run, nodes[id], peers);
     }
     if (nodes[id]?.stage === 'started')
@@ -343,17 +357,29 @@ export const clusterModel = (
     documents: { 'cluster-look': look, 'cluster-act': act },
     boot,
     replication: led.controls,
+    copyData: (from, to) => {
+      if (marks[from] === undefined || marks[to] !== undefined) return;
+      marks[to] = marks[from];
+      led.copy(from, to);
+      site.changed();
+    },
     settle: () => {
       world.settle();
       led.settle();
     },
     truth: () => [...world.truth(), ...led.truth()],
-    snapshot: () => ({ software: world.snapshot(), led: led.snapshot(), nodes, marks }),
+    snapshot: () => ({ software: world.snapshot(), led: led.snapshot(), nodes, marks, restored }),
     restore: (state) => {
-      const kept = state as { software: unknown; led?: unknown; nodes: typeof nodes; marks: typeof marks };
+      const kept = state as {
+        software: unknown;
+        led?: unknown;
+        nodes: typeof nodes;
+        marks: typeof marks;
+        restored?: string[];
+      };
       world.restore(kept.software);
       led.restore(kept.led);
-      ({ nodes, marks } = kept);
+      ({ nodes, marks, restored = [] } = kept);
     },
   };
 };

@@ -32,7 +32,7 @@ export type MachineSight = Pick<
 
 /** The part of a cloud that simulated machines need. The local cloud or another emulator provides it. */
 export interface MachineCloud extends Pick<LocalCloud, 'clock' | 'random' | 'keep'> {
-  readonly ec2: {
+  readonly ec2: Partial<Pick<LocalCloud['ec2'], 'onSnapshot' | 'onAttached'>> & {
     instances(): readonly MachineSight[];
     instance(id: string): MachineSight | undefined;
     /** The listeners behave as in `LocalEc2`. */
@@ -227,6 +227,8 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     settle();
     boot(sight, kept);
   };
+  ec2.onSnapshot?.(({ id, volume }) => anyCluster.copyData(volume, id));
+  ec2.onAttached?.(({ id, snapshot }) => snapshot !== undefined && anyCluster.copyData(snapshot, id));
   ec2.onBoot(powerOn);
   ec2.onHalt(({ id }) => {
     const kept = machines.get(id);

@@ -14,6 +14,8 @@ export interface ReplicaSet {
   electsAt?: Instant | undefined;
   /** How often a leader was promoted that lacked acknowledged writes. */
   losses: number;
+  /** The set and the newest write of the data that it was founded from. */
+  readonly restoredFrom?: Pick<Replica, 'set' | 'position'>;
 }
 
 /** The data of one server. Plain JSON. */
@@ -43,6 +45,8 @@ interface State {
   replicas: Record<string, Replica>;
   /** The instance that had each volume last. */
   holders: Record<string, string>;
+  /** The data of each snapshot, and of each volume from one that no instance has had yet. */
+  copies?: Record<string, Replica>;
   isAsynchronous: boolean;
 }
 
@@ -115,10 +119,25 @@ export const replicaSets = (site: Site) => {
     settle,
     isServing,
 
+    /** Copies the data of a volume to a snapshot, or that of a snapshot to a new volume. */
+    copy(from: string, to: string): void {
+      settle();
+      const data = state.replicas[state.holders[from] ?? ''] ?? state.copies?.[from];
+      if (data !== undefined) state.copies = { ...state.copies, [to]: { ...data } };
+    },
+
+    /** Founds a new set with the data that the instance has mounted. */
+    foundFromData({ id, address }: Machine, path: string): void {
+      const { set = 'unknown', position = 1 } = state.replicas[id] ?? {};
+      state.sets.push({ id, path, position, leader: id, losses: 0, restoredFrom: { set, position } });
+      state.replicas[id] = { set: id, address, position };
+    },
+
     /** Gives an instance its volume. With `keepsData`, it continues with its predecessor's data. */
     mount(instance: string, volume: string, keepsData: boolean): void {
       const before = state.holders[volume] ?? '';
-      const left = state.replicas[before];
+      const left = state.replicas[before] ?? state.copies?.[volume];
+      delete state.copies?.[volume];
       state.holders[volume] = instance;
       delete state.replicas[before];
       if (keepsData && left !== undefined)

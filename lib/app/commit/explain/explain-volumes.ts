@@ -1,15 +1,19 @@
 import type { Issue } from '../../../core/base/issue.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
+import { isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
 import { shapeText } from '../../../core/plan/plan-volumes.js';
 import { firstOf } from '../../../core/plan/zones-left.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { dollars } from '../../../core/spec/markets.js';
 import { plural } from '../../../core/text/plural.js';
+import { seedSnapshots } from '../../../core/volumes/restore.js';
 import { type DeclaredVolume, monthlyPrice, type VolumeDescription } from '../../../core/volumes/volume.js';
 import type { Runtime } from '../../runtime.js';
 import { declaresVolume, placeOfVolume } from '../../volume-views.js';
 import { petZoneIssues } from '../check/check-pet-zones.js';
-import type { Findings } from '../findings.js';
+import { checkRestore } from '../check/check-restore.js';
+import type { CommitEffects } from '../commit-effects.js';
+import { type Findings, mergeFindings } from '../findings.js';
 import type { Origin } from '../origin.js';
 
 /** The maximum number of volumes listed in one line. */
@@ -18,12 +22,9 @@ const MAX_LISTED = 10;
 /** Explains which persistent volumes a commit creates, adopts or leaves unused, and refuses changes to their immutable properties or zones. */
 export const explainVolumes = async (
   { volumes }: Pick<Runtime, 'volumes'>,
-  record: GroupRecord | undefined,
-  current: Revision | undefined,
-  revision: Revision,
-  origin: Origin,
+  commit: CommitEffects,
 ): Promise<Findings> => {
-  const before = record?.watch === 'watched' ? current : undefined;
+  const { record, current, before, revision, origin } = commit;
   const isAny = [before?.volumes, revision.volumes, record?.volumes].some((list) => (list ?? []).length > 0);
   if (!isAny) return { says: [], issues: [] };
   const kept = (await volumes.kept(revision.spec.id)).filter(
@@ -38,11 +39,13 @@ export const explainVolumes = async (
   const isRollback = origin.name === 'rollback';
   const staying = kept.some((volume) => had?.(volume) && has?.(volume));
   const rolls = before?.spec.configHash !== revision.spec.configHash;
-  return {
+  const findings = {
+    warnings: missingWarnings(commit, kept),
     says: [
       ...(adopted.length === 0
         ? []
         : [`Adopting ${adopted.length} ${adopted.length === 1 ? 'volume' : 'volumes'}: ${named(adopted)}`]),
+      ...setAsideLines(commit, adopted, kept),
       ...createdLines(revision, kept, record),
       ...(left.length === 0 ? [] : [leftText(left)]),
       ...emptied,
@@ -58,6 +61,45 @@ export const explainVolumes = async (
           ...unaskedIssues(emptied, revision, origin),
         ],
   };
+  return mergeFindings([findings, checkRestore(commit, kept)]);
+};
+
+/** A volume stays on record after a destroy or a shrink, and blocks its logical ID if it is gone by the time that it is declared again. */
+const missingWarnings = (
+  { record, before, revision, now }: CommitEffects,
+  kept: readonly VolumeDescription[],
+): readonly string[] => {
+  const missing = (record?.volumes ?? [])
+    .filter((volume) => declaresVolume(revision, volume) && !declaresVolume(before, volume))
+    .filter(({ id, at }) => !kept.some((seen) => seen.id === id) && now >= at + OLDEST_READ_MS);
+  const lines = missing
+    .slice(0, MAX_LISTED)
+    .map(
+      ({ id, slot, name }) =>
+        `${slot} cannot launch: its volume "${name}" (${id}) is on record, but is deleted or untagged. To continue without its data: holdfast volume forget ${revision.spec.id} ${id}`,
+    );
+  const more = `holdfast volume ls ${revision.spec.id} lists all ${missing.length} missing volumes`;
+  return missing.length > MAX_LISTED ? [...lines, more] : lines;
+};
+
+/** A cluster has moved on since these volumes were last declared, so their members join as new ones. */
+const setAsideLines = (
+  { record, current, before, revision, records }: CommitEffects,
+  adopted: readonly VolumeDescription[],
+  kept: readonly VolumeDescription[],
+): readonly string[] => {
+  const wasDeclared = (volume: VolumeDescription) => declaresVolume(current, placeOfVolume(volume));
+  const continues =
+    before !== undefined || kept.some((it) => wasDeclared(it) && declaresVolume(revision, placeOfVolume(it)));
+  const old = adopted
+    .filter((volume) => !wasDeclared(volume))
+    .filter(({ id }) => !record?.volumes?.some((known) => known.id === id && known.blank))
+    .filter(({ id }) => !records.some((member) => isPresent(member) && member.disks?.volumes?.includes(id)))
+    .map(({ id }) => id);
+  if (revision.quorum === undefined || !continues || old.length === 0) return [];
+  return [
+    `The old data on ${firstOf(old, MAX_LISTED)} is set aside when a new member joins there, and is not deleted: each volume needs room for a second copy`,
+  ];
 };
 
 /** One line for each declared volume that some pets lack. EC2 may not list a volume yet that is on record or on order. */
@@ -66,8 +108,7 @@ const createdLines = (
   kept: readonly VolumeDescription[],
   record: GroupRecord | undefined,
 ): readonly string[] => {
-  const known =
-    record?.watch === 'watched' ? [...(record.volumes ?? []), ...(record.volumeOrders ?? [])] : [];
+  const known = [...(record?.volumes ?? []), ...(record?.volumeOrders ?? [])];
   const existing = new Set([...kept.map(placeOfVolume), ...known].map(({ slot, name }) => `${slot} ${name}`));
   const pets = allocation.kind === 'size' ? [] : allocation.logicalIds;
   return volumes.flatMap((volume) => {
@@ -163,12 +204,16 @@ const immutableIssues = (
           },
         ]
       : [];
+    // A seed's snapshot may be removed, and `checkRestore` judges a new one.
+    const seeds = [before, revision].some((it) => it !== undefined && seedSnapshots(it).length > 0);
     return [
       ...smaller,
-      ...IMMUTABLE.filter(([key]) => old[key] !== volume[key]).map(([, key]) => ({
-        path: `${path}.${key}`,
-        message: `cannot change while volumes such as ${one.id} exist: take another name for new ones`,
-      })),
+      ...IMMUTABLE.filter(([key]) => key !== 'snapshot' || !seeds)
+        .filter(([key]) => old[key] !== volume[key])
+        .map(([, key]) => ({
+          path: `${path}.${key}`,
+          message: `cannot change while volumes such as ${one.id} exist: take another name for new ones`,
+        })),
     ];
   });
 

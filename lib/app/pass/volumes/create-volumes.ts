@@ -7,6 +7,7 @@ import { ORDER_TAG } from '../../../core/member/tags.js';
 import { failedAgain, NO_BACKOFF } from '../../../core/plan/launch/launch-backoff.js';
 import type { VolumeAction } from '../../../core/plan.js';
 import { tagsIn } from '../../../core/tags/tag-limits.js';
+import { isSeed } from '../../../core/volumes/restore.js';
 import {
   claimsOf,
   type VolumeDescription,
@@ -102,6 +103,8 @@ const recordVolume = async (
   const record = {
     ...recordOf(state, slot, name, volume),
     ...(filled ? {} : { blank: true as const }),
+    // The order's snapshot may no longer be declared.
+    ...(filled && state.revision.quorum?.leader && { restored: true as const }),
   };
   await saveGroup(
     state,
@@ -190,7 +193,10 @@ const adoptTagged = async (state: PassState): Promise<void> => {
       const isKnown = group.volumes?.some(isOf) || group.volumeOrders?.some(isOf);
       if (isKnown || only === undefined || other !== undefined) continue;
       const soFar = { ...state, group: { ...group, volumes: [...(group.volumes ?? []), ...found] } };
-      found.push(recordOf(soFar, slot, name, only));
+      found.push({
+        ...recordOf(soFar, slot, name, only),
+        ...(isSeed(revision, name, only.snapshot) && { restored: true }),
+      });
     }
   if (found.length === 0) return;
   await saveGroup(state, { volumes: [...(group.volumes ?? []), ...found] }, true);

@@ -3,6 +3,7 @@ import { runsOn } from '../../../core/cluster/cluster.js';
 import { type InstanceRecord, isPresent, wasHealthy } from '../../../core/member/instance.js';
 import { MOUNTED_WITHIN_MS } from '../../../core/volumes/disks.js';
 import { recencyOf, withoutRecency } from '../../../core/volumes/newest-data.js';
+import { seedSlot, seedSnapshots } from '../../../core/volumes/restore.js';
 import type { VolumeRecord } from '../../../core/volumes/volume.js';
 import { type PassState, saveGroup } from '../pass-state.js';
 
@@ -11,6 +12,7 @@ export const markVolumes = async (state: PassState): Promise<void> => {
   await markFormatted(state);
   await markCurrent(state);
   await dropRecency(state);
+  await markSeeded(state);
 };
 
 /** Once no check follows the leader, the record of the newest data could hold back the member that has it. */
@@ -19,6 +21,14 @@ const dropRecency = async (state: PassState): Promise<void> => {
   const isFollowed = state.revision.quorum?.leader !== undefined && watch !== 'freeing' && watch !== 'free';
   if (!isFollowed && volumes.some((volume) => recencyOf(volume) > 0))
     await saveGroup(state, { volumes: volumes.map(withoutRecency) }, false);
+};
+
+/** Ends a restore once a leader is confirmed. Its snapshot is then older than the cluster's data, and is never used again. */
+const markSeeded = async (state: PassState): Promise<void> => {
+  const { group, revision, cluster } = state;
+  if (group.seeded || cluster?.kind !== 'read') return;
+  if (seedSnapshots(revision).length > 0 || seedSlot(group, revision) !== undefined)
+    await saveGroup(state, { seeded: true }, false);
 };
 
 /** Clears `blank` once a healthy member has formatted the volume. From then on, a disk that reads as zeros has lost its data. */

@@ -27,6 +27,7 @@ import { breakerPace, limitOf, withinLimit } from './launch-limit.js';
 import { whyNotPlaced } from './launch-problems.js';
 import { type LaunchSource, lastRunSource, launchSources } from './launch-revision.js';
 import { launchesBlocker } from './never-listed.js';
+import { seedFirst } from './seed-first.js';
 
 /** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
 const MAX_PER_ORDER = 100;
@@ -142,8 +143,8 @@ const launchFrom = (
 };
 
 const launchPets = (situation: Situation): PartialPlan => {
-  const empty = withDataFirst(situation, emptySlots(situation));
   const waits = [...occupiedPlaces(situation)];
+  const empty = seedFirst(situation, withDataFirst(situation, emptySlots(situation)), waits);
   if (empty.length === 0) return { actions: [], waits };
   const sources = admitPets(situation, empty, waits);
   const chooser = poolChooser(situation, new Set());

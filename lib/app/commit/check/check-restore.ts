@@ -1,0 +1,60 @@
+import { logicalId } from '../../../core/base/ids.js';
+import { firstOf } from '../../../core/plan/zones-left.js';
+import { isSeed, seedSlot, seedSnapshots } from '../../../core/volumes/restore.js';
+import type { VolumeDescription } from '../../../core/volumes/volume.js';
+import { placeOfVolume } from '../../volume-views.js';
+import type { CommitEffects } from '../commit-effects.js';
+import type { Findings } from '../findings.js';
+
+const IN_PLACE =
+  'To restore, commit it under another group ID, or destroy the group and give the volume a new name';
+
+/** Announces the founding of a cluster from snapshots, and refuses a new `SnapshotId` that would restore nothing. */
+export const checkRestore = (commit: CommitEffects, kept: readonly VolumeDescription[]): Findings => {
+  const { record, current, before, revision, origin, members } = commit;
+  const snapshots = seedSnapshots(revision).join(', ');
+  const addedTo = (earlier: typeof current) =>
+    (revision.volumes ?? []).filter(({ name, snapshot }) => !earlier || !isSeed(earlier, name, snapshot));
+  if (snapshots === '' || addedTo(before).length === 0) return {};
+  const recorded = record?.volumes ?? [];
+  const adopted = kept
+    .filter(({ id }) => !recorded.some((known) => known.id === id))
+    .map((volume) => {
+      const { slot, name } = placeOfVolume(volume);
+      const restored = isSeed(revision, name, volume.snapshot) || undefined;
+      return { id: volume.id, slot: logicalId(slot), name, restored };
+    });
+  const volumes = [...recorded, ...adopted];
+  const isLive = record !== undefined && record.watch !== 'destroyed';
+  const hasCluster = members.count > 0 || (isLive && Boolean(record.seeded || record.status.current));
+  const issues = (origin.name === 'rollback' ? [] : addedTo(current)).flatMap(({ name, snapshot }) => {
+    if (kept.some((volume) => volume.snapshot === snapshot && placeOfVolume(volume).name === name)) return [];
+    const refusal = (why: string) => ({
+      path: `Properties.Instance.Properties.Volumes.${name}.Ebs.SnapshotId`,
+      message: `${snapshot} would restore nothing, because ${why}`,
+    });
+    if (hasCluster) return refusal(`the group already has a cluster. ${IN_PLACE}`);
+    if (record?.volumeOrders?.some((order) => order.name === name))
+      return refusal(`a volume "${name}" is being created. ${IN_PLACE}`);
+    const ids = volumes.filter((volume) => volume.name === name).map(({ id }) => id);
+    if (ids.length === 0) return [];
+    return refusal(
+      `the group still has ${firstOf(ids, 5)} as "${name}". Give the volume a new name; or remove the tag holdfast.volume from each, and run holdfast volume forget ${revision.spec.id} VOLUME`,
+    );
+  });
+  if (issues.length > 0) return { issues };
+  const slot = hasCluster ? undefined : seedSlot({ volumes, volumeOrders: record?.volumeOrders }, revision);
+  const isCreated = revision.volumes?.every(({ name }) =>
+    volumes.some((volume) => volume.slot === slot && volume.name === name),
+  );
+  if (slot === undefined || isCreated)
+    return { warnings: [`${snapshots} is not restored again: the group keeps its data. ${IN_PLACE}`] };
+  return {
+    says: [
+      `Restoring ${snapshots} on ${slot}, which founds a new cluster; other members start empty once it leads`,
+    ],
+    warnings: [
+      `the data in ${snapshots} may name its old peers: unless Init resets them when HOLDFAST_RESTORED is 1, the new cluster can join or disturb the old one`,
+    ],
+  };
+};
