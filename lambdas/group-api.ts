@@ -13,6 +13,7 @@ import { clipped, pathText } from '../lib/core/text/issue-path.js';
 import { nearest } from '../lib/core/text/nearest.js';
 import { schemaMistakes } from '../lib/core/text/schema-issues.js';
 import { type LambdaContext, once } from './once.js';
+import { watched } from './recorded.js';
 import { awsRuntime } from './runtime.js';
 
 /** The annotation makes the compiler check that each schema parses to its method's parameters. */
@@ -31,9 +32,8 @@ type Issues = Parameters<typeof schemaMistakes>[0];
 const MOST_ISSUES = 100;
 
 /** The group API. Each invocation is one JSON-RPC request, and the invoked alias decides which methods are allowed. */
-export const task =
-  (runtime: Runtime) =>
-  async (input: unknown, { invokedFunctionArn }: LambdaContext): Promise<RpcResponse> => {
+export const task = (runtime: Runtime) =>
+  watched(runtime, async (input: unknown, { invokedFunctionArn }: LambdaContext): Promise<RpcResponse> => {
     const request = parseRequest(input);
     const door = runtime.signers && unsignedDoor(invokedFunctionArn, runtime.teams);
     const team = door?.team ?? invokedTeam(invokedFunctionArn, runtime.teams);
@@ -49,7 +49,7 @@ export const task =
     const isCommitter = team !== undefined || door?.unsigned === 'template';
     const alias = isCommitter ? 'commit' : (door?.unsigned ?? invokedAlias(invokedFunctionArn));
     return dispatch(asked, request, alias);
-  };
+  });
 
 /** The caller of a request that changes something. Callers of reads are not identified. */
 const changedBy = async (runtime: Runtime, input: unknown, parsed: ParsedRequest, functionArn: string) => {

@@ -1,13 +1,16 @@
 import { type InstanceNews, instanceChanged, type NewsRuntime } from '../lib/app/instance-changed.js';
 import { instanceEventSchema } from '../lib/config/requests/lambda-events.js';
 import { once } from './once.js';
+import { recorded } from './recorded.js';
 import { newsRuntime } from './runtime.js';
 
 /** Turns an EC2 event into a wake of the instance's group. */
-export const task =
-  (runtime: NewsRuntime) =>
-  async (input: unknown): Promise<string> =>
-    instanceChanged(runtime, newsOf(input));
+export const task = (runtime: NewsRuntime) =>
+  recorded(
+    runtime,
+    'instance-changed',
+    async (input: unknown): Promise<string> => instanceChanged(runtime, newsOf(input)),
+  );
 
 const newsOf = (input: unknown): InstanceNews => {
   const event = instanceEventSchema.parse(input);

@@ -5,6 +5,7 @@ import { destroyNow, provisionNow } from '../lib/app/api/single-instances.js';
 import type { Params } from '../lib/app/api-types.js';
 import { dryRun } from '../lib/app/commit/check/check-launches.js';
 import { finishCommit } from '../lib/app/commit/finish-commit.js';
+import { forCaller } from '../lib/app/failures/for-caller.js';
 import { runPass } from '../lib/app/pass/run-pass.js';
 import { stepRollout } from '../lib/app/pass/step-rollout.js';
 import type { Invocation, Runtime } from '../lib/app/runtime.js';
@@ -12,6 +13,7 @@ import { API_PARAMS } from '../lib/config/requests/api-params.js';
 import { reconcileSchema, stepSchema, wakeSchema } from '../lib/config/requests/lambda-events.js';
 import { groupId, instanceId } from '../lib/core/base/ids.js';
 import { type LambdaContext, once } from './once.js';
+import { recorded, watched } from './recorded.js';
 import { awsRuntime, invocationOf } from './runtime.js';
 
 type KeysOf<Union> = Union extends unknown ? keyof Union : never;
@@ -59,13 +61,19 @@ const handleWake = async (runtime: Runtime, body: string, invocation: Invocation
  * Runs passes for wakes and rollout steps. It also performs the EC2 calls and node commands that other functions may
  * not.
  */
-export const task =
-  (runtime: Runtime) =>
-  async (input: unknown, context: LambdaContext): Promise<unknown> => {
-    const event = reconcileSchema.parse(input) as Requests;
-    const handle = <Key extends keyof Requests>(key: Key) =>
+export const task = (runtime: Runtime) => {
+  const handle = (event: Requests, context: LambdaContext) => {
+    const by = <Key extends keyof Requests>(key: Key) =>
       HANDLERS[key](runtime, event[key], invocationOf(runtime, context));
-    return handle(Object.keys(event)[0] as keyof Requests);
+    return by(Object.keys(event)[0] as keyof Requests);
   };
+  const pass = recorded(runtime, 'reconcile', handle);
+  const command = watched(runtime, handle);
+  return async (input: unknown, context: LambdaContext): Promise<unknown> => {
+    const event = reconcileSchema.parse(input) as Requests;
+    if ('Records' in event || 'step' in event) return pass(event, context);
+    return command(event, context).catch((error: unknown) => Promise.reject(forCaller(runtime, error)));
+  };
+};
 
 export const handler = once(() => task(awsRuntime(process.env)));

@@ -2,8 +2,10 @@ import type { NewsRuntime } from '../lib/app/instance-changed.js';
 import { observeOnly } from '../lib/app/observe-only.js';
 import { MOST_TURNS } from '../lib/app/pass/rollout/pace-machine.js';
 import type { FleetLimits, Invocation, Runtime } from '../lib/app/runtime.js';
+import { sdkFailureWatch } from '../lib/aws/calls/sdk-failure-watch.js';
 import { type AwsClients, awsClients } from '../lib/aws/clients.js';
 import { cloudWatchAlarmReader } from '../lib/aws/cloudwatch/alarm-reader.js';
+import { cloudWatchFunctionAlarms } from '../lib/aws/cloudwatch/cloudwatch-function-alarms.js';
 import { cloudWatchGroupAlarms } from '../lib/aws/cloudwatch/cloudwatch-group-alarms.js';
 import { cloudWatchMetrics } from '../lib/aws/cloudwatch/cloudwatch-metrics.js';
 import { emfMetrics } from '../lib/aws/cloudwatch/emf-metrics.js';
@@ -86,6 +88,8 @@ export const awsRuntime = (environment: Environment, given?: Surroundings): Runt
     dynamoGroupStore({ client: clients.dynamo, table: names.table, writeId: () => random.id() });
   const perSecond = names.ec2Calls;
   const ec2 = perSecond === undefined ? clients.ec2 : paceEc2(clients.ec2, { store, clock, perSecond });
+  const { ssm, s3, sqs, events, cloudwatch, lambda, sfn, elb } = clients;
+  const table = given?.store ? [] : [clients.dynamo];
   const runtime: Runtime = {
     stack: names.stack,
     ...(names.secretsKey === undefined ? {} : { secretsKey: names.secretsKey }),
@@ -99,6 +103,8 @@ export const awsRuntime = (environment: Environment, given?: Surroundings): Runt
     random,
     log,
     flavors,
+    failures: sdkFailureWatch([ec2, ssm, s3, sqs, events, cloudwatch, lambda, sfn, elb, ...table], clock),
+    functionAlarms: cloudWatchFunctionAlarms(cloudwatch, names.stack, names.topic),
     parser: specParser(flavors),
     store,
     instances: ec2InstanceProvider({
@@ -156,6 +162,7 @@ export const newsRuntime = (environment: Environment): NewsRuntime => {
   const { clients, clock, random, log } = realSurroundings(environment, stack);
   return {
     clock,
+    failures: sdkFailureWatch([clients.dynamo, clients.sqs, clients.events], clock),
     store: dynamoGroupStore({ client: clients.dynamo, table, writeId: () => random.id() }),
     wakes: sqsWakeQueue({ client: clients.sqs, queueUrl: wakeQueue, log }),
     bus: eventBridgeBus({ client: clients.events, stack, log }),

@@ -7,7 +7,7 @@ import { transition } from '../core/member/transition.js';
 import { publishEvents } from './publish-events.js';
 import type { Runtime } from './runtime.js';
 
-export type NewsRuntime = Pick<Runtime, 'bus' | 'clock' | 'store' | 'wakes'>;
+export type NewsRuntime = Pick<Runtime, 'bus' | 'clock' | 'failures' | 'store' | 'wakes'>;
 
 /** A parsed EC2 event. */
 export interface InstanceNews {

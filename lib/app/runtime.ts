@@ -10,8 +10,10 @@ import type { Callers } from '../ports/callers.js';
 import type { TimerClock } from '../ports/clock.js';
 import type { ClusterParameters } from '../ports/cluster-parameters.js';
 import type { DocumentSigners } from '../ports/document-signers.js';
+import type { FailureWatch } from '../ports/failure-watch.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 import type { FlavorPlugins } from '../ports/flavor-plugins.js';
+import type { FunctionAlarms } from '../ports/function-alarms.js';
 import type { GroupStore } from '../ports/group-store.js';
 import type { HookFunctions } from '../ports/hook-functions.js';
 import type { InstancePlugins } from '../ports/instance-plugins.js';
@@ -103,6 +105,8 @@ export interface Runtime {
   readonly bus: EventBus;
   readonly metrics: Metrics;
   readonly log: Log;
+  readonly failures: FailureWatch;
+  readonly functionAlarms: FunctionAlarms;
   readonly functions: FunctionCaller;
   /** Users' Lambda functions that answer lifecycle hooks. */
   readonly hookFunctions: HookFunctions;

@@ -1,9 +1,7 @@
-import { SFNClient, StartExecutionCommand } from '@aws-sdk/client-sfn';
+import { type SFNClient, StartExecutionCommand } from '@aws-sdk/client-sfn';
 import { ThrottledError, UnansweredError } from '../core/base/errors.js';
-import { OTHERS } from '../core/base/patience.js';
 import { ENVIRONMENT, TASK_VERSION } from '../core/deployment.js';
 import type { RolloutExecutions } from '../ports/outbox.js';
-import { clientConfig, type Environment } from './client-config.js';
 import { isUnanswered } from './lost-answer.js';
 
 /** The codes for throttling: those of the Step Functions API Reference ("Common Errors"), and AWS's generic ones. */
@@ -49,10 +47,3 @@ const startError = (error: unknown, name: string): unknown => {
   if (BUSY.has(error.name)) return new ThrottledError(words, { cause: error });
   return isUnanswered(error) ? new UnansweredError(words, { cause: error }) : error;
 };
-
-/** Creates its own client, for the function that needs no other clients. */
-export const executionsFor = (environment: Environment): RolloutExecutions =>
-  stepFunctionsExecutions({
-    client: new SFNClient(clientConfig(environment, OTHERS)),
-    machineArn: environment[ENVIRONMENT.rollingUpdate] || undefined,
-  });

@@ -240,6 +240,9 @@ export const TABLE_KEYS = {
   instanceId: 'instanceId',
 } as const;
 
+/** The partition key of the item that records failures. IAM limits some functions' writes to it. */
+export const FAILURES_PARTITION = 'FAILURES';
+
 /** Aliases of the group API's function; each allows all that the earlier ones allow. IAM permission to invoke an alias grants its methods. */
 export const API_ALIASES = ['read', 'commit', 'destroy'] as const;
 export type ApiAlias = (typeof API_ALIASES)[number];
@@ -281,6 +284,10 @@ export const CHAT_EVENTS = [
 export type ChatEvent = (typeof CHAT_EVENTS)[number];
 
 export const isChatEvent = (event: string): event is ChatEvent => CHAT_EVENTS.some((name) => name === event);
+
+/** The first sentence of the description of a function's alarm, by which `status` finds the alarm. */
+export const functionAlarmText = (stack: string, name: string): string =>
+  `Holdfast ${stack}: the function ${name} keeps failing.`;
 
 /** The last sentence of an alarm's description: the path of its runbook in the package. */
 export const runbook = (alarm: string): string =>

@@ -12,6 +12,8 @@ export const hooked = (store: GroupStore, hook: StoreHook): GroupStore => ({
   update: (...given) => hook('update', () => store.update(...given)),
   command: (...given) => hook('command', () => store.command(...given)),
   wake: (...given) => hook('wake', () => store.wake(...given)),
+  failures: (...given) => hook('failures', () => store.failures(...given)),
+  putFailures: (...given) => hook('putFailures', () => store.putFailures(...given)),
   putSpec: (...given) => hook('putSpec', () => store.putSpec(...given)),
   spec: (...given) => hook('spec', () => store.spec(...given)),
   putLaunch: (...given) => hook('putLaunch', () => store.putLaunch(...given)),

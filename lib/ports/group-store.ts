@@ -14,6 +14,7 @@ import type { OriginName } from '../core/revision/origin.js';
 import type { Rollout } from '../core/rollout.js';
 import type { StoredProfile } from '../core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../core/spec/group-spec.js';
+import type { FailureRecord } from '../core/state/failure.js';
 import type { OpenUpload } from '../core/state/open-upload.js';
 import type { LaunchRequest } from './instance-provider.js';
 
@@ -106,7 +107,7 @@ export interface OpenCommit {
  *
  * Every method throws `ThrottledError` when the table throttles, and `NewerSchemaError` for an item of a newer version.
  */
-export interface GroupStore {
+export interface GroupStore extends FailureStore {
   /** Strongly consistent. */
   read(id: GroupId): Promise<GroupRecord | undefined>;
   /**
@@ -260,4 +261,11 @@ export interface GroupStore {
   putSeenAt(at: Instant, failure?: SweepFailure): Promise<void>;
   /** Why the last sweep could not read the fleet; `undefined` after one that could. */
   sweepFailure(): Promise<SweepFailure | undefined>;
+}
+
+/** Holds one record for each function and action. Of two concurrent writes of one record, the last wins. */
+export interface FailureStore {
+  failures(): Promise<readonly FailureRecord[]>;
+  /** Deletes `ended`, then stores `changed`. */
+  putFailures(changed: readonly FailureRecord[], ended: readonly FailureRecord[]): Promise<void>;
 }

@@ -20,7 +20,14 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   'lib/app': { layers: ['lib/core', 'lib/ports'], packages: ['croner'] },
   'lib/aws': {
     layers: ['lib/core', 'lib/ports'],
-    packages: ['@aws-sdk/*', '@aws-lambda-powertools/*', 'node:crypto', 'node:https', 'node:util'],
+    packages: [
+      '@aws-sdk/*',
+      '@aws-lambda-powertools/*',
+      'node:async_hooks',
+      'node:crypto',
+      'node:https',
+      'node:util',
+    ],
   },
   'lib/local': {
     layers: ['lib/core', 'lib/ports'],

@@ -101,12 +101,19 @@ export const startFuzzWorld = async (): Promise<FuzzWorld> => {
       run(async () => {
         sequence += 1;
         const put = await s3.send(new PutObjectCommand({ Bucket: BUCKET, Key: key, Body: bytes }));
-        return uploaded({
-          'detail-type': 'Object Created',
-          detail: {
-            object: { key, sequencer: sequence.toString(16).padStart(16, '0'), 'version-id': put.VersionId },
+        return uploaded(
+          {
+            'detail-type': 'Object Created',
+            detail: {
+              object: {
+                key,
+                sequencer: sequence.toString(16).padStart(16, '0'),
+                'version-id': put.VersionId,
+              },
+            },
           },
-        });
+          context,
+        );
       }),
     state: () => {
       const { groups, specs, launches, instances, rollouts, fleet } = table;

@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
 import { task } from '../../lambdas/start-rollout.js';
+import { systemClock as clock } from '../../lambdas/system.js';
+import { sdkFailureWatch } from '../../lib/aws/calls/sdk-failure-watch.js';
 import { ThrottledError } from '../../lib/core/base/errors.js';
 import type { RolloutExecution, RolloutExecutions } from '../../lib/ports/outbox.js';
+import { memoryGroupStore } from '../support/memory-store.js';
 
 const detail = { stack: 'prod', group: 'web', rollout: 'r-1', execution: 2, name: 'h-2' };
 /** As EventBridge delivers it, with the fields that it adds. */
@@ -22,9 +25,16 @@ const recording = (): RolloutExecutions & { readonly started: RolloutExecution[]
   return { started, start: async (execution) => void started.push(execution) };
 };
 
+const invoke = (machine: RolloutExecutions, input: object) =>
+  task({ machine, clock, store: memoryGroupStore(), failures: sdkFailureWatch([], clock) })(input, {
+    awsRequestId: 'r',
+    invokedFunctionArn: '',
+    getRemainingTimeInMillis: () => 30_000,
+  });
+
 it('starts the execution that the event asks for', async () => {
   const machine = recording();
-  await task({ machine })(event());
+  await invoke(machine, event());
   expect(machine.started).toEqual([{ group: 'web', rollout: 'r-1', execution: 2, name: 'h-2' }]);
 });
 
@@ -34,7 +44,7 @@ it('fails when the machine cannot be started now, so that Lambda tries the event
       throw new ThrottledError('execution "h-2" was not started');
     },
   };
-  await expect(task({ machine })(event())).rejects.toMatchObject({ name: 'Throttled' });
+  await expect(invoke(machine, event())).rejects.toMatchObject({ name: 'Throttled' });
 });
 
 it.each([
@@ -43,6 +53,6 @@ it.each([
   ['no number of the execution', { ...detail, execution: 0 }, /execution/],
 ])('starts nothing for an event with %s', async (_, wrong, message) => {
   const machine = recording();
-  await expect(task({ machine })(event(wrong))).rejects.toThrow(message);
+  await expect(invoke(machine, event(wrong))).rejects.toThrow(message);
   expect(machine.started).toEqual([]);
 });

@@ -12,6 +12,7 @@ import type { InstanceRecord } from '../../lib/core/member/instance.js';
 import type { Rollout } from '../../lib/core/rollout.js';
 import type { StoredProfile } from '../../lib/core/scaling/pattern/stored-profile.js';
 import type { StoredSpec } from '../../lib/core/spec/group-spec.js';
+import type { FailureRecord } from '../../lib/core/state/failure.js';
 import type { OpenUpload } from '../../lib/core/state/open-upload.js';
 import { frozenCopy } from '../../lib/local/frozen-copy.js';
 import { hooked, type StoreHook } from '../../lib/local/hooked-store.js';
@@ -47,6 +48,7 @@ export interface MemoryTable {
   readonly launches: Map<string, Versioned<LaunchRequest>>;
   readonly instances: Map<GroupId, Map<string, StoredInstance>>;
   readonly rollouts: Map<GroupId, Map<number, Versioned<Rollout>>>;
+  readonly failures: Map<string, FailureRecord>;
   readonly profiles: Map<string, Versioned<StoredProfile>>;
   readonly events: Map<string, Map<string, Versioned<GroupEvent>>>;
   readonly openUploads: Map<string, OpenUpload>;
@@ -65,6 +67,7 @@ export const memoryTable = (): MemoryTable => ({
   launches: new Map(),
   instances: new Map(),
   rollouts: new Map(),
+  failures: new Map(),
   profiles: new Map(),
   events: new Map(),
   openUploads: new Map(),
@@ -288,6 +291,12 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     putOpenUpload: async (upload) =>
       void table.openUploads.set(`${upload.version} ${upload.key}`, frozenCopy(upload)),
     dropOpenUpload: async ({ key, version }) => void table.openUploads.delete(`${version} ${key}`),
+
+    failures: async () => [...table.failures.values()],
+    putFailures: async (changed, ended) => {
+      for (const it of ended) table.failures.delete(`${it.function} ${it.action}`);
+      for (const it of changed) table.failures.set(`${it.function} ${it.action}`, frozenCopy(it));
+    },
 
     openCommits: async () =>
       [...table.openCommits.values()].map((stored) => understood(stored, 'the open commits').value),

@@ -2,6 +2,7 @@ import { HoldfastError, InvalidInputError } from '../../core/base/errors.js';
 import { API_ALIASES, HOOKS_ALIAS, TEAM_ALIAS } from '../../core/deployment.js';
 import { type InvokedAlias, neededAlias, serves } from '../api-access.js';
 import { type Method, RPC_CODES, type RpcFailure, type RpcResponse } from '../api-types.js';
+import { forCaller } from '../failures/for-caller.js';
 import { requireOwnGroups } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
 import { fitResponse } from './fit-response.js';
@@ -36,7 +37,11 @@ const respond = async (
     const handler = METHODS[method] as (runtime: Runtime, params: unknown) => unknown;
     return fitResponse(method, { jsonrpc: '2.0', id, result: await handler(runtime, request.params) });
   } catch (error) {
-    return fitResponse(method, { jsonrpc: '2.0', id, error: failureOf(runtime, method, error) });
+    return fitResponse(method, {
+      jsonrpc: '2.0',
+      id,
+      error: failureOf(runtime, method, forCaller(runtime, error)),
+    });
   }
 };
 

@@ -73,6 +73,7 @@ export const passOver = async (
     if (verdict !== undefined) await runtime.wakes.send(wake, CHECK_AGAIN_SECONDS);
     return { outcome: 'busy' };
   }
+  runtime.failures.concerns(group.id);
   try {
     const fleet = await runtime.store.fleet();
     const state = await stateOf(runtime, await followFleet(runtime, group, fleet), invocation);
@@ -92,8 +93,10 @@ export const passOver = async (
   } catch (error) {
     await giveUp(runtime, group, error);
     if (error instanceof ConflictError) return { outcome: 'lost' };
-    if (isTransient(error)) return { outcome: 'later' };
-    throw error;
+    if (!isTransient(error)) throw error;
+    // A plugin's silence and Holdfast's own pacing are problems of the group.
+    if (runtime.failures.callOf(error)) runtime.failures.report(error, { step: 'pass', isFatal: true });
+    return { outcome: 'later' };
   }
 };
 

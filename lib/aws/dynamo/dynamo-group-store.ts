@@ -4,6 +4,7 @@ import { SCHEMA_VERSION } from '../../core/group/new-group.js';
 import type { GroupStore } from '../../ports/group-store.js';
 import { dynamoDocuments } from './dynamo-documents.js';
 import { dynamoEvents } from './dynamo-events.js';
+import { dynamoFailures } from './dynamo-failures.js';
 import { dynamoGroups } from './dynamo-groups.js';
 import { dynamoInstances } from './dynamo-instances.js';
 import { dynamoLines } from './dynamo-lines.js';
@@ -29,6 +30,7 @@ export function dynamoGroupStore(options: DynamoGroupStoreOptions): GroupStore {
   return {
     ...dynamoGroups(table, writeId),
     ...dynamoDocuments(table),
+    ...dynamoFailures(table),
     ...dynamoInstances(table),
     ...dynamoRollouts(table),
     ...dynamoProfiles(table),

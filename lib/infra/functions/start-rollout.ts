@@ -8,6 +8,7 @@ import { ENVIRONMENT, executionTrigger } from '../../core/deployment.js';
 import { DeadLetters, sendDeadLetters, toQueue } from '../dead-letters.js';
 import { eventRule } from '../event-rule.js';
 import type { Foundation } from '../foundation.js';
+import { onFailures } from '../iam/statements.js';
 import { HoldfastFunction } from './holdfast-function.js';
 
 /** An older event is useless, because the sweep has by then requested another execution. */
@@ -36,6 +37,7 @@ export class StartRollout extends Construct {
           actions: ['states:StartExecution'],
           resources: [machine.stateMachineArn],
         }),
+        onFailures(foundation, 'GetItem', 'UpdateItem'),
         sendDeadLetters(this.deadLetters),
       ],
     }).function;

@@ -19,6 +19,7 @@ import {
   DESCRIBE_WILDCARD,
   describeEc2,
   LOADS_WILDCARD,
+  onFailures,
   onIndex,
   onTable,
   publishEvents,
@@ -52,6 +53,7 @@ export class Sweep extends Construct {
       },
       statements: [
         onTable(foundation, 'GetItem', 'PutItem'),
+        onFailures(foundation, 'UpdateItem'),
         onIndex(foundation, TABLE_KEYS.listIndex),
         wake(foundation),
         describeEc2('DescribeInstances', 'DescribeInstanceStatus'),

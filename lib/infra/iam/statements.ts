@@ -1,7 +1,7 @@
 import { Aws } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
-import { EVENT_SOURCE, groupAlarmPrefix } from '../../core/deployment.js';
+import { EVENT_SOURCE, FAILURES_PARTITION, groupAlarmPrefix } from '../../core/deployment.js';
 import type { Foundation } from '../foundation.js';
 import { parameterArn } from '../node-role.js';
 import type { Wildcard } from './acknowledge.js';
@@ -12,6 +12,15 @@ export const onTable = ({ table }: Foundation, ...actions: string[]) =>
     sid: 'Table',
     actions: actions.map((it) => `dynamodb:${it}`),
     resources: [table.table.tableArn],
+  });
+
+/** Allows these actions only on the item that records failures. */
+export const onFailures = ({ table }: Foundation, ...actions: string[]) =>
+  new PolicyStatement({
+    sid: 'Failures',
+    actions: actions.map((it) => `dynamodb:${it}`),
+    resources: [table.table.tableArn],
+    conditions: { 'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': [FAILURES_PARTITION] } },
   });
 
 export const onIndex = ({ table }: Foundation, ...indexes: string[]) =>

@@ -19,6 +19,7 @@ import {
   type ChatEvent,
   EVENT_SOURCE,
   type FunctionName,
+  functionAlarmText,
   METRIC_NAMESPACE,
   runbook,
 } from '../../core/deployment.js';
@@ -59,7 +60,7 @@ export class Alarms extends Construct {
     const undelivered = new DeadLetters(this, 'DeadLetters').queue;
     this.alarms = [
       ...this.#fleet(props),
-      ...Object.entries(props.functions).map(([name, it]) => this.#errors(name, it)),
+      ...Object.entries(props.functions).map(([name, it]) => this.#errors(props.stackTag, name, it)),
       ...Object.entries({ ...props.deadLetters, 'group-diverged': undelivered }).map(([name, it]) =>
         this.#dead(name, it),
       ),
@@ -149,11 +150,11 @@ export class Alarms extends Construct {
   }
 
   /** The threshold is three errors in five minutes, because a single error is retried. */
-  #errors(name: string, it: LambdaFunction): Alarm {
+  #errors(stackTag: string, name: string, it: LambdaFunction): Alarm {
     const id = `${pascal(name)}Errors`;
     return this.#alarm(
       id,
-      `Holdfast: the function ${name} keeps failing. ${runbook(id)}`,
+      `${functionAlarmText(stackTag, name)} ${runbook(id)}`,
       it.metricErrors({ period: Duration.minutes(5), statistic: Stats.SUM }),
       { threshold: 3 },
     );

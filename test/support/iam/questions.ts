@@ -40,7 +40,9 @@ function dynamodb(account: Account, operation: string, input: unknown): Question
     case 'UpdateItem': {
       const table = tableArn(required(input, 'TableName'));
       const index = text(input, 'IndexName');
-      return [ask(`dynamodb:${action}`, index === undefined ? table : `${table}/index/${index}`)];
+      const key = text(field(input, 'Key') ?? field(input, 'Item'), 'pk');
+      const context: Question['context'] = key === undefined ? {} : { 'dynamodb:LeadingKeys': [key] };
+      return [ask(`dynamodb:${action}`, index === undefined ? table : `${table}/index/${index}`, context)];
     }
     default:
       throw new Error(`DynamoDB ${operation} is not authorised here: add it to questions.ts`);

@@ -1,0 +1,77 @@
+import { beforeDeadline } from '../../core/base/before-deadline.js';
+import type { Instant } from '../../core/base/ids.js';
+import { failureSteps, readLog } from '../../core/state/advice/failure-advice.js';
+import { affectedGroups, type FailureRecord, isLasting } from '../../core/state/failure.js';
+import type { FailingFunction, FunctionAlarms } from '../../ports/function-alarms.js';
+import { iso } from '../api/iso.js';
+import type { FleetProblemView } from '../api-views.js';
+import { stepView } from '../problem-views.js';
+import type { Runtime } from '../runtime.js';
+
+/** One problem for each lasting failure, and one for each function whose alarm no such failure explains. */
+export const failureProblems = async (runtime: Runtime): Promise<readonly FleetProblemView[]> => {
+  const now = runtime.clock.now();
+  const lasting = (await runtime.store.failures()).filter((it) => isLasting(it, now));
+  const unexplained = (await raisedAlarms(runtime)).filter(
+    ({ name }) => !lasting.some((it) => it.function === name),
+  );
+  return [
+    ...lasting
+      .toSorted((a, b) => a.since - b.since || a.action.localeCompare(b.action))
+      .map((it) => failureView(it, now)),
+    ...unexplained.map(alarmView),
+  ];
+};
+
+const failureView = (record: FailureRecord, now: Instant): FleetProblemView => {
+  const { function: name, action, kind, message, since, isFatal } = record;
+  const Groups = affectedGroups(record, now);
+  const isCall = kind !== 'error';
+  return {
+    Level: isFatal && kind !== 'throttled' ? 'blocked' : 'warning',
+    Name: isCall ? 'call failing' : 'function failing',
+    Cause: isCall
+      ? `the function ${name} calls ${action}, which is ${kind}: ${message}`
+      : `the function ${name} keeps failing (${action}): ${message}`,
+    ...(Groups && { Groups }),
+    Diagnosis: {
+      Kind: isCall ? `call-${kind}` : 'function-error',
+      Resource: `${name} ${action}`,
+      Since: iso(since),
+    },
+    Next: [],
+    Steps: failureSteps(record).map(stepView),
+  };
+};
+
+const alarmView = ({ name, since }: FailingFunction): FleetProblemView => ({
+  Level: 'warning',
+  Name: 'function failing',
+  Cause: `the alarm of the function ${name} is raised and no cause is stored: it cannot write the table, is killed, or has only just recovered`,
+  Diagnosis: { Kind: 'function-error', Resource: name, ...(since !== undefined && { Since: iso(since) }) },
+  Next: [],
+  Steps: [stepView(readLog(name))],
+});
+
+/** The console lists groups every few seconds, and CloudWatch bills each read. */
+const FRESH_MS = 30_000;
+const READ_MS = 2_000;
+const lastRead = new WeakMap<
+  FunctionAlarms,
+  { readonly at: Instant; readonly raised: readonly FailingFunction[] }
+>();
+
+/** `status` must answer without CloudWatch too. */
+const raisedAlarms = async ({ functionAlarms, clock, log }: Runtime): Promise<readonly FailingFunction[]> => {
+  const at = clock.now();
+  const known = lastRead.get(functionAlarms);
+  if (known !== undefined && at - known.at < FRESH_MS) return known.raised;
+  const raised = await beforeDeadline(clock, at + READ_MS, functionAlarms.raised(), 'CloudWatch').catch(
+    (error: unknown) => {
+      log.warn("the functions' alarms were not read", { error: String(error) });
+      return [];
+    },
+  );
+  lastRead.set(functionAlarms, { at, raised });
+  return raised;
+};

@@ -1,0 +1,85 @@
+import type { Instant } from '../../core/base/ids.js';
+import type { FunctionName } from '../../core/deployment.js';
+import {
+  FAILURE_LAPSES_MS,
+  type FailureKind,
+  type FailureRecord,
+  isLasting,
+  isTableAction,
+  withFailure,
+  withSuccess,
+} from '../../core/state/failure.js';
+import type { Outcomes } from '../../ports/failure-watch.js';
+import type { FailureStore } from '../../ports/group-store.js';
+import type { Runtime } from '../runtime.js';
+
+export interface RecordingRuntime extends Pick<Runtime, 'clock' | 'failures'> {
+  readonly store: FailureStore;
+}
+
+/** Keeps one write within DynamoDB's 4 KB for an expression. */
+const MOST_PRUNED = 20;
+
+/**
+ * Creates the wrapper of a function's invocations, which stores their failures for `status`. An invocation without a failure makes no
+ * call for this, unless it ends one that this process has stored. `everyMs` is the longest regular pause between two attempts.
+ * An invocation fails if the table cannot store its failures or keeps failing itself, so that the function's alarm fires.
+ */
+export const failureRecorder = (
+  { clock, failures: watch, store }: RecordingRuntime,
+  name: FunctionName,
+  everyMs = 0,
+) => {
+  /** The actions that have failed in this process, by group. */
+  const open = new Map<string | undefined, ReadonlyMap<string, FailureKind>>();
+
+  const record = async ({ group, failures, answered }: Outcomes): Promise<void> => {
+    const before = [...(open.get(group) ?? [])].filter(
+      ([action]) => !failures.some((it) => it.action === action),
+    );
+    const recovered = before.filter(([action, kind]) => kind === 'error' || answered.has(action));
+    if (failures.length === 0 && recovered.length === 0) return;
+    open.set(
+      group,
+      new Map([
+        ...before.filter((it) => !recovered.includes(it)),
+        ...failures.map(({ action, kind }) => [action, kind] as const),
+      ]),
+    );
+    const stored = await store.failures();
+    const at = clock.now();
+    const until = at + Math.max(FAILURE_LAPSES_MS, 2 * everyMs);
+    const known = (action: string) => stored.find((it) => it.function === name && it.action === action);
+    const failing = failures.map((it) =>
+      withFailure(known(it.action), {
+        ...it,
+        ...(group !== undefined && { groups: [group] }),
+        function: name,
+        at,
+        until,
+      }),
+    );
+    const next: FailureRecord[] = [...failing];
+    const ended = stored.filter((it) => it.until <= at).slice(0, MOST_PRUNED);
+    for (const series of recovered.flatMap(([action]) => known(action) ?? [])) {
+      const rest = withSuccess(series, group);
+      (rest ? next : ended).push(rest ?? series);
+    }
+    const changed = next.filter((it) => !stored.includes(it));
+    if (changed.length + ended.length > 0) await store.putFailures(changed, ended);
+    const table = failing.find((it) => isTableAction(it.action) && isLasting(it, at));
+    if (table) throw new Error(`${table.action} keeps failing: ${table.message}`);
+  };
+
+  return <T>(deadline: Instant, work: () => Promise<T>): Promise<T> =>
+    watch.during(deadline, async (outcomes) => {
+      const result = await work().catch(async (error: unknown) => {
+        watch.report(error, { step: 'invocation', isFatal: true });
+        // The invocation fails in any case, and its own error says more.
+        await record(outcomes()).catch(() => undefined);
+        throw error;
+      });
+      await record(outcomes());
+      return result;
+    });
+};

@@ -1,0 +1,155 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { iamAction } from '../../core/base/iam-action.js';
+import type { Instant } from '../../core/base/ids.js';
+import type { Failure } from '../../core/state/failure.js';
+import type { TimerClock } from '../../ports/clock.js';
+import type { FailureWatch, Outcomes } from '../../ports/failure-watch.js';
+import { batchError, isAnswer, kindOf, messageOf } from './call-errors.js';
+import { type Call, GivenUpError, HANGS_AFTER_MS, type TimeoutLimit, timeoutLimit } from './timeout-limit.js';
+
+/** The state of one invocation. The maps are keyed by action. */
+interface Scope {
+  readonly clock: TimerClock;
+  readonly limit: TimeoutLimit;
+  readonly answered: Set<string>;
+  readonly failed: Map<string, Failure>;
+  readonly reported: Map<string, Failure>;
+  readonly pending: Set<{ readonly action: string; readonly since: Instant }>;
+  group?: string;
+  isOver?: true;
+}
+
+interface SdkClient {
+  readonly config: object;
+  readonly middlewareStack: { add(middleware: unknown, options: object): void };
+}
+
+/** A call can outlive its invocation, and the local cloud runs many invocations on the same clients. */
+const scopes = new AsyncLocalStorage<Scope>();
+const thrownBy = new WeakMap<Error, Failure>();
+const DEEPEST_CAUSE = 5;
+
+/** Watches the calls of these clients. Middleware that was added earlier, such as the pacing of EC2, stays outside. */
+export const sdkFailureWatch = (clients: readonly SdkClient[], clock: TimerClock): FailureWatch => {
+  for (const client of clients) {
+    const { middlewareStack: stack } = client;
+    stack.add(middleware(client, watchCall), {
+      step: 'initialize',
+      priority: 'high',
+      name: 'holdfastWatch',
+      override: true,
+    });
+    stack.add(middleware(client, guardAttempt), {
+      step: 'finalizeRequest',
+      priority: 'low',
+      name: 'holdfastAttempt',
+      override: true,
+    });
+  }
+  const suspects = new Map<string, Instant>();
+  return {
+    during: async (deadline, work) => {
+      const limit = timeoutLimit(clock, deadline, suspects);
+      const scope: Scope = {
+        clock,
+        limit,
+        answered: new Set(),
+        failed: new Map(),
+        reported: new Map(),
+        pending: new Set(),
+      };
+      try {
+        return await scopes.run(scope, work, () => outcomesOf(scope));
+      } finally {
+        scope.isOver = true;
+      }
+    },
+    concerns: (group) => {
+      const scope = scopes.getStore();
+      if (scope) scope.group = group;
+    },
+    report: (error, { step, group, isFatal = false }) => {
+      const failure = callOf(error) ?? { action: step, kind: 'error', message: messageOf(error) };
+      const reported = scopes.getStore()?.reported;
+      const known = reported?.get(failure.action);
+      const groups = [...new Set([known?.groups ?? [], group ?? []].flat())];
+      reported?.set(failure.action, { ...failure, groups, isFatal: isFatal || known?.isFatal === true });
+    },
+    callOf: (error) => callOf(error),
+  };
+};
+
+const callOf = (error: unknown, depth = 0): Failure | undefined =>
+  error instanceof Error && depth <= DEEPEST_CAUSE
+    ? (thrownBy.get(error) ?? callOf(error.cause, depth + 1))
+    : undefined;
+
+type Answered = Promise<{ readonly output?: object }>;
+type Around = (scope: Scope, call: Call, next: () => Answered) => Answered;
+
+const middleware =
+  (client: SdkClient, around: Around) =>
+  (next: (called: unknown) => Answered, { commandName = '' }: { readonly commandName?: string }) =>
+  (called: Pick<Call, 'input'>): Answered => {
+    const scope = scopes.getStore();
+    if (scope === undefined) return next(called);
+    const service = String(Object(client.config).serviceId);
+    const action = iamAction(service, commandName.replace(/Command$/, ''), called.input);
+    return around(scope, { service, action, input: called.input }, () => next(called));
+  };
+
+const watchCall: Around = async (scope, call, next) => {
+  const skipped = scope.limit.skips(call);
+  if (skipped) throw skipped;
+  const pending = { action: call.action, since: scope.clock.now() };
+  scope.pending.add(pending);
+  try {
+    const result = await scope.limit.send(call, next);
+    note(scope, call, batchError(result.output ?? {}));
+    return result;
+  } catch (error) {
+    if (error instanceof Error) note(scope, call, error);
+    throw error;
+  } finally {
+    scope.pending.delete(pending);
+  }
+};
+
+/** Stops the SDK's retries of a call that was given up. Lambda would resume them with the next invocation, minutes later. */
+const guardAttempt: Around = (scope, call, next) =>
+  scope.isOver || scope.limit.skips(call)
+    ? Promise.reject(Object.assign(new Error('the call was given up'), { name: 'AbortError' }))
+    : next();
+
+const note = ({ answered, failed }: Scope, { action, input }: Call, error: Error | undefined): void => {
+  if (error === undefined) return void answered.add(action);
+  const failure = { action, kind: kindOf(error), message: messageOf(error) };
+  thrownBy.set(error, failure);
+  // A denial is the result that a dry run asks for.
+  if (input.DryRun || input.InvocationType === 'DryRun') return;
+  if (isAnswer(action, error)) answered.add(action);
+  else if (failure.kind === 'denied' || !failed.has(action)) failed.set(action, failure);
+};
+
+/** An action that was also answered has failed only if it was denied, or its caller has reported it. */
+const outcomesOf = ({ clock, group, answered, failed, reported, pending }: Scope): Outcomes => {
+  const now = clock.now();
+  const abandoned = [...pending]
+    .filter(({ since }) => now - since >= HANGS_AFTER_MS)
+    .map(
+      ({ action, since }): Failure => ({
+        action,
+        kind: 'unanswered',
+        message: messageOf(new GivenUpError(now - since)),
+      }),
+    );
+  const failures = [
+    ...[...abandoned, ...failed.values()].filter(
+      ({ action, kind }) => kind === 'denied' || !answered.has(action),
+    ),
+    ...[...reported.values()].filter(
+      ({ action, kind, isFatal }) => isFatal || kind !== 'throttled' || !answered.has(action),
+    ),
+  ];
+  return { group, answered, failures: [...new Map(failures.map((it) => [it.action, it])).values()] };
+};

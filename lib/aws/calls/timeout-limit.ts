@@ -1,0 +1,86 @@
+import type { Instant } from '../../core/base/ids.js';
+import type { TimerClock } from '../../ports/clock.js';
+import { kindOf } from './call-errors.js';
+
+export interface Call {
+  /** The SDK's name of the service. */
+  readonly service: string;
+  readonly action: string;
+  readonly input: { readonly DryRun?: boolean; readonly InvocationType?: string };
+}
+
+/** A call that fails sooner, as after a reset connection, is cheap to try again. */
+export const HANGS_AFTER_MS = 2_000;
+/** After a timeout, a service's calls get only `HANGS_AFTER_MS` for this long. */
+const SUSPECT_MS = 120_000;
+/** No pass works without these services, and a launch takes seconds. */
+const ALWAYS_AWAITED: ReadonlySet<string> = new Set(['EC2', 'DynamoDB']);
+/** Lambda's client waits for longer than a function runs. A request that Lambda only queues gets this long. */
+const QUEUED_INVOKE_MS = 10_000;
+/** The time that a function keeps for reporting a function that does not answer. */
+const REPORT_MS = 2_000;
+
+export interface TimeoutLimit {
+  /** The earlier timeout for which this call is not made. */
+  skips(call: Call): Error | undefined;
+  send<T>(call: Call, next: () => Promise<T>): Promise<T>;
+}
+
+/**
+ * Keeps one invocation from waiting twice for a service that hangs. `suspects` holds the end of each service's short timeouts, and
+ * outlives the invocation.
+ */
+export const timeoutLimit = (
+  clock: TimerClock,
+  deadline: Instant,
+  suspects: Map<string, Instant>,
+): TimeoutLimit => {
+  const timeouts = new Map<string, Map<string, Error>>();
+  const skips = (call: Call) => {
+    const known = timeouts.get(call.service);
+    if (known === undefined || awaitsFunction(call)) return undefined;
+    return known.size > 1 ? [...known.values()][0] : known.get(call.action);
+  };
+  const patienceFor = (call: Call, now: Instant): number | undefined => {
+    if (awaitsFunction(call)) return Math.max(REPORT_MS, deadline - REPORT_MS - now);
+    if (now < (suspects.get(call.service) ?? 0) && !ALWAYS_AWAITED.has(call.service)) return HANGS_AFTER_MS;
+    return call.service === 'Lambda' ? QUEUED_INVOKE_MS : undefined;
+  };
+  return {
+    skips,
+    send: async (call, next) => {
+      const start = clock.now();
+      const ms = patienceFor(call, start);
+      try {
+        return await (ms === undefined ? next() : within(clock, ms, next()));
+      } catch (error) {
+        const hangs =
+          error instanceof GivenUpError ||
+          (error instanceof Error && kindOf(error) === 'unanswered' && clock.now() - start >= HANGS_AFTER_MS);
+        if (hangs && !awaitsFunction(call)) {
+          timeouts.set(call.service, new Map(timeouts.get(call.service)).set(call.action, error));
+          if (ms !== HANGS_AFTER_MS) suspects.set(call.service, clock.now() + SUSPECT_MS);
+        }
+        throw error;
+      }
+    },
+  };
+};
+
+/** A slow function says nothing about Lambda, or about other functions. */
+const awaitsFunction = ({ service, input }: Call): boolean =>
+  service === 'Lambda' && (input.InvocationType ?? 'RequestResponse') === 'RequestResponse';
+
+/** Adapters know a timeout by the SDK's name for it. */
+export class GivenUpError extends Error {
+  constructor(ms: number) {
+    super(`no answer within ${Math.round(ms / 1000)} s`);
+    this.name = 'TimeoutError';
+  }
+}
+
+const within = <T>(clock: TimerClock, ms: number, work: Promise<T>): Promise<T> =>
+  new Promise((resolve, reject) => {
+    const timer = clock.at(clock.now() + ms, () => reject(new GivenUpError(ms)));
+    void work.then(resolve, reject).finally(() => timer.cancel());
+  });

@@ -1,0 +1,23 @@
+import { type CloudWatchClient, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
+import { FUNCTIONS, functionAlarmText } from '../../core/deployment.js';
+import type { FailingFunction, FunctionAlarms } from '../../ports/function-alarms.js';
+
+/** CloudFormation generates the alarms' names, so they are found by their topic and their description. */
+export const cloudWatchFunctionAlarms = (
+  client: CloudWatchClient,
+  stack: string,
+  topicArn: string,
+): FunctionAlarms => ({
+  raised: async () => {
+    const raised: FailingFunction[] = [];
+    for await (const page of paginateDescribeAlarms(
+      { client, pageSize: 100 },
+      { StateValue: 'ALARM', ActionPrefix: topicArn },
+    ))
+      for (const { AlarmDescription = '', StateUpdatedTimestamp } of page.MetricAlarms ?? []) {
+        const name = FUNCTIONS.find((it) => AlarmDescription.startsWith(functionAlarmText(stack, it)));
+        if (name !== undefined) raised.push({ name, since: StateUpdatedTimestamp?.getTime() });
+      }
+    return raised;
+  },
+});

@@ -1,0 +1,40 @@
+import type { FailureRecord } from '../failure.js';
+import type { Step } from './step.js';
+
+/** The denied action can differ from the call's, as `iam:PassRole` and `kms:Decrypt` do. */
+const DENIED_ACTION = /not authorized to perform:? ([a-z0-9-]{1,40}:\w{1,80})/;
+
+export const readLog = (name: string): Step => ({
+  kind: 'inspect',
+  does: `read the log of the function ${name} in CloudWatch Logs`,
+});
+
+export const failureSteps = ({ function: name, action, kind, message }: FailureRecord): readonly Step[] => {
+  const wait: Step = { kind: 'wait', does: 'Holdfast keeps trying' };
+  const account = (does: string, target = action): Step => ({ kind: 'account', target, does });
+  switch (kind) {
+    case 'denied': {
+      const permission = DENIED_ACTION.exec(message)?.[1] ?? action;
+      return [
+        account(
+          `allow ${permission} for the role of the function ${name}: check its permissions boundary, service control policies and VPC endpoint policies`,
+          permission,
+        ),
+      ];
+    }
+    case 'throttled':
+      return [
+        wait,
+        account(`slow down the account's other callers of ${action}, or ask AWS for a higher limit`),
+      ];
+    case 'unanswered':
+      return [
+        wait,
+        account(
+          `check AWS Health; in a VPC, give the function ${name} a route or an endpoint to the service`,
+        ),
+      ];
+    default:
+      return [readLog(name)];
+  }
+};

@@ -1,0 +1,12 @@
+import type { Instant } from '../core/base/ids.js';
+import type { FunctionName } from '../core/deployment.js';
+
+export interface FailingFunction {
+  readonly name: FunctionName;
+  readonly since: Instant | undefined;
+}
+
+/** The alarms on the errors of this control plane's functions. */
+export interface FunctionAlarms {
+  raised(): Promise<readonly FailingFunction[]>;
+}
