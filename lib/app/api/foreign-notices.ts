@@ -1,0 +1,28 @@
+import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
+import { firstOf } from '../../core/plan/zones-left.js';
+import { change } from '../../core/state/advice/step.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import type { FleetProblemView } from '../api-views.js';
+import { stepView } from '../problem-views.js';
+import type { Runtime } from '../runtime.js';
+
+const MOST_NAMED = 5;
+
+/** Names the instances that have a group's tags and are not its members, such as a copy that was launched in EC2's console. */
+export const foreignNotices = async (
+  _: Runtime,
+  groups: readonly GroupSummary[],
+): Promise<readonly FleetProblemView[]> =>
+  groups
+    .filter(
+      ({ watch, foreign, status }) => watch === 'watched' && foreign.length > 0 && !status.instancePlugin,
+    )
+    .map(({ id, foreign }) => ({
+      Level: 'notice',
+      Name: 'unmanaged instance',
+      Cause: `Holdfast did not launch ${firstOf(foreign, MOST_NAMED)}. An instance with copied tags is not counted, updated or terminated`,
+      Groups: [id],
+      Diagnosis: { Kind: 'unmanaged-instance', Resource: id },
+      Steps: [stepView(change('tags', `remove the tags ${STACK_TAG} and ${GROUP_TAG} from the instance`))],
+      Next: [],
+    }));

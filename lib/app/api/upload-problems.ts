@@ -1,0 +1,41 @@
+import { PROPOSED_PREFIX, RESULTS_PREFIX } from '../../core/deployment.js';
+import { change } from '../../core/state/advice/step.js';
+import { uploadError } from '../../core/state/open-upload.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import type { FleetProblemView } from '../api-views.js';
+import { stepView } from '../problem-views.js';
+import type { Runtime } from '../runtime.js';
+import { iso } from './iso.js';
+
+const REMEDIES = {
+  refused: (key: string) => `correct the file and upload it again; ${RESULTS_PREFIX}${key} lists every error`,
+  failed: () => 'Holdfast tries three times; if all fail, fix the cause and upload the file again',
+};
+
+/** Lists each file whose current version was refused or has failed. A proposal changes no group, so it is only a notice. */
+export const uploadProblems = async (
+  { store, clock }: Runtime,
+  groups: readonly GroupSummary[],
+): Promise<readonly FleetProblemView[]> => {
+  const known = new Set<string>(groups.map(({ id }) => id));
+  return (await store.openUploads()).flatMap((upload): readonly FleetProblemView[] => {
+    const error = uploadError(upload, clock.now());
+    if (error === undefined) return [];
+    const { key } = upload;
+    const steps = [
+      REMEDIES[error.kind](key),
+      'or delete the file from the config bucket; its groups stay as they are',
+    ];
+    return [
+      {
+        Level: key.startsWith(PROPOSED_PREFIX) ? 'notice' : 'warning',
+        Name: `upload ${error.kind}`,
+        Cause: `${key}: ${error.why}`,
+        ...(upload.groups && { Groups: upload.groups.filter((id) => known.has(id)) }),
+        Diagnosis: { Kind: `upload-${error.kind}`, Resource: key, Since: iso(upload.since) },
+        Steps: steps.map((does) => stepView(change('upload', does))),
+        Next: [],
+      },
+    ];
+  });
+};
