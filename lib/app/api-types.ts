@@ -81,6 +81,12 @@ export interface Api {
         Pretend?: boolean;
         Confirm?: boolean;
         IfRevision?: number;
+        /** Skips each group whose document equals the last one that was committed this way. */
+        OnlyChanged?: boolean;
+        /** With `OnlyChanged`: the name of each group's file, by ID. */
+        Files?: Readonly<Record<string, string>>;
+        /** The specs are edits of the stored ones, and no file has them. */
+        Edited?: boolean;
       };
     result: { Groups: readonly Committed[] };
   };

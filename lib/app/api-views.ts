@@ -13,6 +13,12 @@ export interface Committed {
   readonly Changed: boolean;
   /** The number of instances that the plan terminates at once, if that exceeds the budget. Such a plan needs `Confirm`. */
   readonly Destroys: number;
+  /** With `OnlyChanged`: the document has not changed, so the group was left alone. */
+  readonly Skipped?: true;
+  /** With `OnlyChanged`: the group keeps its `Allocation`, although the document has another. */
+  readonly KeepsAllocation?: true;
+  /** How a skipped group differs from its document; absent if it does not. */
+  readonly Differs?: string;
   /** The number of existing instances that the commit adopts; absent if there are none. */
   readonly Adopts?: number;
   /** Why the named instances cannot be replaced for now; absent if they can. */
@@ -499,6 +505,8 @@ export interface RevisionView {
   readonly Current: boolean;
   /** This is the last revision under which the group converged. */
   readonly Steady: boolean;
+  /** A rollback without a revision number returns to this revision. */
+  readonly RollbackTarget?: true;
   /** No instance of the revision has been healthy. */
   readonly Untried?: true;
   /** A rollout of this revision's config failed. */

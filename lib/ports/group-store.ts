@@ -10,6 +10,7 @@ import type { Shortage } from '../core/group/shortage.js';
 import type { SweepFailure } from '../core/group/sweep-failure.js';
 import type { HookField } from '../core/member/hooks.js';
 import type { HealthChecks, InstanceRecord, StateEvent } from '../core/member/instance.js';
+import type { DocumentMark } from '../core/revision/applied-document.js';
 import type { OriginName } from '../core/revision/origin.js';
 import type { Rollout } from '../core/rollout.js';
 import type { StoredProfile } from '../core/scaling/pattern/stored-profile.js';
@@ -95,6 +96,7 @@ export interface OpenCommit {
     readonly documentSize?: number;
     /** The caller could not roll back to the group's steady revision. */
     readonly limitsFallback?: true;
+    readonly mark?: DocumentMark;
     /** The index of its file in `admissions`. */
     readonly file?: number;
   }[];

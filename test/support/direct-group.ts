@@ -20,7 +20,11 @@ export const directGroup = () => {
   afterAll(() => plane.stop());
   beforeEach(() => {
     const direct = directRuntime(plane, memoryTable());
-    runtime = { ...direct, targetGroups: { ...direct.targetGroups, health: async () => new Map() } };
+    runtime = {
+      ...direct,
+      pins: { ...direct.pins, missing: async () => [] },
+      targetGroups: { ...direct.targetGroups, health: async () => new Map() },
+    };
   });
   const run = <T>(work: (runtime: Runtime) => Promise<T>) => completed(plane.clock, () => work(runtime));
   const api: LocalPlane['api'] = (method, params) => run(() => call(runtime, method, params));

@@ -6,7 +6,9 @@ import { followsLoad } from '../../core/spec/group-spec.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
 import type { Committed, Params, Result } from '../api-types.js';
 import { basedOn, type CommitPrecondition, onLatestRevision } from '../commit/basis.js';
+import { commitChanged } from '../commit/commit-changed.js';
 import { commitGroups } from '../commit/commit-groups.js';
+import type { CommitRequest } from '../commit/commit-request.js';
 import type { Origin } from '../commit/origin.js';
 import { requireStillSigned } from '../commit/require-signed.js';
 import { loadRevision } from '../load-revision.js';
@@ -24,7 +26,17 @@ interface Again extends Pick<Origin, 'admission'> {
 
 export const commitAll = async (
   runtime: Runtime,
-  { Confirm, AskToGrow, RequestId, IfRevision, Message, ...given }: Params<'Group.CommitGroups'>,
+  {
+    Confirm,
+    AskToGrow,
+    RequestId,
+    IfRevision,
+    Message,
+    OnlyChanged,
+    Files = {},
+    Edited,
+    ...given
+  }: Params<'Group.CommitGroups'>,
   again?: Again,
   from: Pick<Origin, 'stack'> = {},
 ): Promise<Result<'Group.CommitGroups'>> => {
@@ -41,18 +53,27 @@ export const commitAll = async (
     ]);
   const stated: CommitPrecondition =
     IfRevision === undefined ? 'document' : { revision: IfRevision, watch: 'watched' };
-  const groups = await commitGroups(runtime, {
+  const request: CommitRequest = {
     specs,
     pretend: given.Pretend ?? false,
     confirm: Confirm ?? false,
     asksToGrow: AskToGrow ?? false,
-    origin: { ...API_ORIGIN, ...origin, ...from, ...(IfRevision === undefined ? {} : { edited: true }) },
+    origin: {
+      ...API_ORIGIN,
+      ...origin,
+      ...from,
+      ...(IfRevision === undefined ? {} : { edited: true }),
+      ...(Edited && { fromEditor: true }),
+    },
     signed,
     message: Message,
     basis: again?.basis ?? stated,
     ...(RequestId === undefined ? {} : { requestId: RequestId }),
-  });
-  return { Groups: groups };
+  };
+  const files = new Map(Object.entries(Files));
+  return {
+    Groups: await (OnlyChanged ? commitChanged(runtime, request, files) : commitGroups(runtime, request)),
+  };
 };
 
 export const commitSpec = async (

@@ -4,6 +4,7 @@ import { groupId, type Instant } from '../../core/base/ids.js';
 import { mapInFlight } from '../../core/base/in-flight.js';
 import type { SweepFailure } from '../../core/group/sweep-failure.js';
 import { failedRevisions } from '../../core/revision/failed-revisions.js';
+import { rollbackTarget } from '../../core/revision/rollback-target.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
 import { storedFacts } from '../../core/state/group-state.js';
 import { NO_MEMBERS } from '../../core/state/member-counts.js';
@@ -126,6 +127,7 @@ export const history = async (
   const record = await knownGroup(runtime, ID);
   const rollouts = await readRollouts(runtime, record);
   const failed = failedRevisions(record, rollouts);
+  const target = rollbackTarget(record);
   return {
     ID,
     Revisions: record.history.map((entry) => {
@@ -142,6 +144,7 @@ export const history = async (
         ...admissionView(entry),
         Current: entry.number === record.revision,
         Steady: entry.number === record.steady?.number,
+        ...('number' in target && target.number === entry.number && { RollbackTarget: true as const }),
         ...untriedView(record, entry.number),
         ...failureView(failed.get(entry.number)),
         ...(rollout === undefined ? {} : { Rollout: outcomeView(rollout) }),

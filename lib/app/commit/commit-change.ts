@@ -34,10 +34,14 @@ export const changeOf = async (
       ? {}
       : { upload: { ...uploadMark(record, upload), allocation: declaredBy(request, parsed) } }),
     ...answersWith(record, request.requestId, committed),
+    ...appliedAt(request, entry.number),
     ...signedAtOf(record, request.origin),
     ...stackUpdatesAfter(request, record, entry),
   };
 };
+
+export const appliedAt = ({ origin: { mark } }: CommitRequest, revision: number): GroupChange =>
+  mark === undefined ? {} : { applied: { ...mark, revision } };
 
 /** A stack's request is recorded in the same write as its revision, so that its rollback knows what was committed. */
 const stackUpdatesAfter = (
@@ -70,7 +74,7 @@ export const entryOf = (
   origin: request.origin.name,
   ...(runtime.by === undefined ? {} : { by: runtime.by }),
   ...(request.origin.restores === undefined ? {} : { restores: request.origin.restores }),
-  ...(request.origin.edited ? { edited: true } : {}),
+  ...(request.origin.edited || request.origin.fromEditor ? { edited: true } : {}),
   ...(request.message === undefined ? {} : { message: request.message }),
   ...request.origin.admission,
 });

@@ -12,7 +12,7 @@ import type { Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
 import { holdsFor, StaleBasisError } from './basis.js';
 import { groupIssues, jointIssues } from './check-proposals.js';
-import { answersWith, changeOf, entryOf } from './commit-change.js';
+import { answersWith, appliedAt, changeOf, entryOf } from './commit-change.js';
 import { type CommitRequest, requestFor } from './commit-request.js';
 import { isOpen, openCommit } from './open-commit.js';
 import { proposeAll } from './propose-all.js';
@@ -84,6 +84,7 @@ const committedOf = (proposal: Proposal): Committed => ({
   Plan: proposal.plan,
   Changed: proposal.changed,
   Destroys: proposal.destroys,
+  ...(proposal.keepsAllocation && { KeepsAllocation: true }),
   ...(proposal.adoption.ids.length === 0 ? {} : { Adopts: proposal.adoption.ids.length }),
   Warnings: proposal.warnings,
 });
@@ -129,21 +130,25 @@ export const commitOne = async (
 };
 
 /** A document that changes nothing is still the last document. */
-const recordDocumentSize = async (
+const recordDocument = async (
   runtime: Runtime,
   request: CommitRequest,
   proposal: Proposal,
 ): Promise<void> => {
   const { record, documentSize: size } = proposal;
-  if (record === undefined || size === undefined || size === lastDocumentSize(record)) return;
+  if (record === undefined) return;
+  const isNewSize = size !== undefined && size !== lastDocumentSize(record);
+  if (!isNewSize && request.origin.mark === undefined) return;
   await runtime.store.command(
     record.id,
     {
-      lastDocument: { size, declared: record.declared },
+      ...(isNewSize && { lastDocument: { size, declared: record.declared } }),
+      ...appliedAt(request, record.revision),
       ...answersWith(record, request.requestId, committedOf(proposal)),
     },
     { intent: record.intent },
   );
+  if (request.origin.mark !== undefined) await wakeGroup(runtime, record.id);
 };
 
 const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposal): Promise<Committed> => {
@@ -154,7 +159,7 @@ const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposa
   const isSignedAnew = signedAt !== undefined && signedAt > (record?.signedAt ?? Number.NEGATIVE_INFINITY);
   const needsNoUploadMark = request.origin.upload === undefined || signedAt !== undefined;
   if (!proposal.changed && !names && !isSignedAnew && needsNoUploadMark) {
-    await recordDocumentSize(runtime, request, proposal);
+    await recordDocument(runtime, request, proposal);
     return committed;
   }
   const now = runtime.clock.now();

@@ -1,5 +1,6 @@
 import type { GroupId } from '../../core/base/ids.js';
 import type { NamedDestroy } from '../../core/group/group-record.js';
+import type { DocumentMark } from '../../core/revision/applied-document.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { CommitPrecondition } from './basis.js';
 import type { Origin } from './origin.js';
@@ -15,6 +16,8 @@ export interface CommitRequest {
   readonly origin: Origin;
   /** For groups from several files: what the signatures of each group's own file prove. */
   readonly signed?: ReadonlyMap<GroupId, Pick<Origin, 'admission' | 'rejected'>>;
+  /** With `--changed`: the mark of each group's document. */
+  readonly marks?: ReadonlyMap<GroupId, DocumentMark>;
   /** A text for the history. */
   readonly message?: string | undefined;
   /** Instances to terminate, stored in the same write, so that a scale-in removes these and no others. */
@@ -25,5 +28,9 @@ export interface CommitRequest {
 /** The request as it applies to one of its groups. */
 export const requestFor = (request: CommitRequest, id: GroupId): CommitRequest => ({
   ...request,
-  origin: { ...request.origin, ...request.signed?.get(id) },
+  origin: {
+    ...request.origin,
+    ...request.signed?.get(id),
+    ...(request.marks && { mark: request.marks.get(id) }),
+  },
 });

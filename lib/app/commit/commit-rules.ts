@@ -80,3 +80,20 @@ export const beyondBudget = (before: Revision | undefined, after: Revision, fill
   const ends = endedBy(before.spec.allocation, after.spec.allocation, filled);
   return ends > budgetOf(before.spec).maxUnavailable ? ends : 0;
 };
+
+/** With `--changed`, as in an upload, the document can confirm a shrink or an emptied mount. */
+export const allowsShrink = ({ mark }: Origin, { allow }: Revision['spec']): boolean =>
+  mark !== undefined && allow.includes('shrink');
+
+/** Tells the reviewer of a `--changed` plan that the commit would be refused. */
+export const shrinkWarnings = ({
+  before,
+  revision,
+  members,
+  origin,
+}: Omit<CommitFacts, 'record'>): readonly string[] =>
+  origin.mark !== undefined &&
+  !allowsShrink(origin, revision.spec) &&
+  beyondBudget(before, revision, members.filled) > 0
+    ? ['This shrink needs "Allow": ["shrink"] in the document, or --yes']
+    : [];

@@ -3,6 +3,7 @@ import { InvalidInputError, NotFoundError } from '../../core/base/errors.js';
 import { specHash } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
+import type { AppliedDocument } from '../../core/revision/applied-document.js';
 import type { Pins, Revision, StoredSpec } from '../../core/spec/group-spec.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import { loadRevision } from '../load-revision.js';
@@ -11,6 +12,7 @@ import { checkInstancePlugin } from './check/check-instance-plugin.js';
 import type { Findings } from './findings.js';
 import { keepEncryption } from './keep-encryption.js';
 import { keepSize } from './keep-size.js';
+import { lastApplied, wasSizeRolledBack } from './last-applied.js';
 import { lookUpNames } from './look-up-names.js';
 import type { Origin } from './origin.js';
 import { preparePlugins } from './prepare-plugins.js';
@@ -20,6 +22,8 @@ export interface Draft {
   readonly origin: Origin;
   /** The document as it was sent. */
   readonly written: ParsedSpec;
+  /** With `--changed`: the document that this one follows. */
+  readonly applied?: AppliedDocument;
   /** The document with the size and the encryption step that it takes over from the current revision. */
   readonly parsed: ParsedSpec;
   readonly record: GroupRecord | undefined;
@@ -59,7 +63,18 @@ export const draftRevision = async (
   const provided = await checkInstancePlugin(runtime, written.spec, { record, current, origin });
   const isPlugin = provided.pins.capabilities !== undefined;
   const encryption = await keepEncryption(runtime, written, { record, current, origin });
-  const { parsed, ...size } = keepSize(runtime, encryption.parsed, { record, current, origin });
+  const applied = record && origin.mark && (await lastApplied(runtime, record, written));
+  const repeatsAllocation =
+    record !== undefined &&
+    applied !== undefined &&
+    applied.allocation === origin.mark?.allocation &&
+    !(await wasSizeRolledBack(runtime, record, applied));
+  const { parsed, ...size } = keepSize(runtime, encryption.parsed, {
+    record,
+    current,
+    origin,
+    repeatsAllocation,
+  });
   const looked: Findings & { readonly pins: Pins } =
     origin.pins === undefined
       ? await lookUpNames(runtime, parsed, before, record?.watch === 'destroyed' ? undefined : current)
@@ -90,6 +105,7 @@ export const draftRevision = async (
   return {
     origin,
     written,
+    applied,
     parsed,
     record,
     current,

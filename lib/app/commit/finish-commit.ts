@@ -59,11 +59,12 @@ export const finishCommit = async (own: Runtime, id: string, invocation: Invocat
 };
 
 const originOf = (commit: OpenCommit, { id, pins }: Proposal['stored'], limitsFallback?: true) => {
-  const { file, documentSize } = commit.groups.find((group) => group.id === id) ?? {};
+  const { file, documentSize, mark } = commit.groups.find((group) => group.id === id) ?? {};
   const admission = file === undefined ? commit.admission : commit.admissions?.[file];
   return {
     name: commit.origin,
     limitsFallback,
+    mark,
     ...(admission === undefined ? {} : { admission }),
     pins,
     resumed: { documentSize },

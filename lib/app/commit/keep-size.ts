@@ -1,3 +1,4 @@
+import { agreeAt } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { comparable } from '../../core/group/item-size.js';
 import { originOf } from '../../core/revision/origin.js';
@@ -7,12 +8,14 @@ import { withAllocation } from '../../core/spec/with-allocation.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import type { Findings } from './findings.js';
-import type { Origin } from './origin.js';
+import { type Origin, uploadKey } from './origin.js';
 
 interface Stored {
   readonly record: GroupRecord | undefined;
   readonly current: Revision | undefined;
   readonly origin: Origin;
+  /** With `--changed`: the `Allocation` is that of the last document. */
+  readonly repeatsAllocation: boolean;
 }
 
 /** Gives a document the group's current size, if the document does not ask for another. */
@@ -34,16 +37,14 @@ export const documentSizeOf = ({ spec: { allocation } }: ParsedSpec, origin: Ori
   return origin.again || origin.edited || allocation.kind !== 'size' ? undefined : allocation.size;
 };
 
-const sizeToKeep = (
-  asked: ParsedSpec,
-  { record, current, origin }: Stored,
-): Findings & { readonly allocation?: Allocation } => {
-  const allocation = keepsScale(record, current, asked, origin);
+const sizeToKeep = (asked: ParsedSpec, stored: Stored): Findings & { readonly allocation?: Allocation } => {
+  const { record, current, origin } = stored;
+  const allocation = keepsScale(asked, stored);
   if (allocation !== undefined)
     return {
       allocation,
       says: [
-        `Allocation did not change in ${origin.name}: the later scale to ${declaredSize(allocation)} stays`,
+        `Allocation did not change in ${origin.mark ? 'the document' : origin.name}: the later scale to ${declaredSize(allocation)} stays`,
       ],
     };
   const written = documentSizeOf(asked, origin);
@@ -81,22 +82,14 @@ const sizeToKeep = (
 
 /** As in `kubectl apply`, an Allocation that the file did not change does not undo a later scale. */
 const keepsScale = (
-  record: GroupRecord | undefined,
-  current: Revision | undefined,
-  asked: ParsedSpec,
-  origin: Origin,
+  { spec: { allocation } }: ParsedSpec,
+  { record, current, origin, repeatsAllocation }: Stored,
 ): Allocation | undefined => {
-  const last = record?.upload;
-  if (
-    origin.upload === undefined ||
-    last === undefined ||
-    current === undefined ||
-    last.key !== origin.upload.key
-  )
-    return undefined;
-  if (record?.watch !== 'watched') return undefined;
-  const unchanged =
-    JSON.stringify(comparable(last.allocation)) === JSON.stringify(comparable(asked.spec.allocation));
-  const scaled = JSON.stringify(current.spec.allocation) !== JSON.stringify(asked.spec.allocation);
-  return unchanged && scaled ? current.spec.allocation : undefined;
+  if (record === undefined || current === undefined || record.watch === 'destroyed') return undefined;
+  const last =
+    record.watch === 'watched' && record.upload?.key === uploadKey(origin) ? record.upload : undefined;
+  const repeatsUpload =
+    last !== undefined && agreeAt({ ...comparable(last.allocation) }, { ...comparable(allocation) }, []);
+  const scaled = JSON.stringify(current.spec.allocation) !== JSON.stringify(allocation);
+  return (repeatsAllocation || repeatsUpload) && scaled ? current.spec.allocation : undefined;
 };

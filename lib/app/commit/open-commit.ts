@@ -15,7 +15,7 @@ export const MARGIN_MS = 10_000;
 export const openCommit = async (
   runtime: Runtime,
   proposals: readonly Proposal[],
-  { origin, requestId, message, signed }: CommitRequest,
+  { origin, requestId, message, signed, marks }: CommitRequest,
 ): Promise<OpenCommit | undefined> => {
   const changing = proposals.filter(({ changed }) => changed);
   if (changing.length < 2) return undefined;
@@ -29,6 +29,11 @@ export const openCommit = async (
   const fileOf = ({ spec }: Proposal['parsed']) => {
     const admission = signed?.get(spec.id)?.admission;
     return admission === undefined ? {} : { file: admissions.indexOf(admission) };
+  };
+  // The file names of a thousand groups might not fit into the item. The next commit stores them.
+  const markOf = ({ spec }: Proposal['parsed']) => {
+    const mark = marks?.get(spec.id);
+    return mark && { mark: { allocation: mark.allocation, rest: mark.rest } };
   };
   const commit: OpenCommit = {
     origin: origin.name,
@@ -48,6 +53,7 @@ export const openCommit = async (
       ...(documentSize === undefined ? {} : { documentSize }),
       ...(fallbackLimit === undefined ? {} : { limitsFallback: true as const }),
       ...fileOf(parsed),
+      ...markOf(parsed),
     })),
   };
   await runtime.store.putOpenCommit(commit.id, commit);

@@ -1,4 +1,6 @@
 import type { Admission } from '../../core/access/signature.js';
+import { GROUPS_PREFIX, PROPOSED_PREFIX } from '../../core/deployment.js';
+import type { DocumentMark } from '../../core/revision/applied-document.js';
 import type { OriginName } from '../../core/revision/origin.js';
 import type { StackUpdate } from '../../core/revision/stack-updates.js';
 import type { Pins } from '../../core/spec/group-spec.js';
@@ -29,6 +31,10 @@ export interface Origin {
   readonly limitsFallback?: true;
   /** The document is an edit of the stored spec. Its author saw the current size, so another `Size` counts as a scale. */
   readonly edited?: true;
+  /** The history records an edit, but the commit follows the rules of a document. */
+  readonly fromEditor?: true;
+  /** The commit uses `--changed`, and records this mark of the group's document. */
+  readonly mark?: DocumentMark;
   /** The commit finishes an interrupted one, whose stored spec may hold another size than its document did. */
   readonly resumed?: { readonly documentSize: number | undefined };
   /** The commit is a stack's update, or its rollback: then with the updates that stay in force, and the `Size` of its template. */
@@ -38,3 +44,9 @@ export interface Origin {
   /** Plan lines that describe the command. */
   readonly says?: readonly string[];
 }
+
+/** A proposal stands for the file of the same name under `groups/`. */
+export const uploadKey = ({ upload }: Origin): string | undefined =>
+  upload?.key.startsWith(PROPOSED_PREFIX)
+    ? `${GROUPS_PREFIX}${upload.key.slice(PROPOSED_PREFIX.length)}`
+    : upload?.key;

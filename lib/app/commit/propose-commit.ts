@@ -1,4 +1,5 @@
 import type { Issue } from '../../core/base/issue.js';
+import { agreeAt } from '../../core/base/json-path.js';
 import type { FallbackLimit, GroupRecord } from '../../core/group/group-record.js';
 import type { Revision, StoredSpec } from '../../core/spec/group-spec.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
@@ -19,6 +20,8 @@ export interface Proposal {
   readonly parsed: ParsedSpec;
   /** The `Size` that the user's document declares, if the commit has one. */
   readonly documentSize: number | undefined;
+  /** With `--changed`: the document's `Allocation` gives way to the group's. */
+  readonly keepsAllocation?: boolean;
   readonly record: GroupRecord | undefined;
   /** The current revision; absent when the group is not watched. */
   readonly before: Revision | undefined;
@@ -69,6 +72,7 @@ const proposalOf = (
   return {
     parsed,
     documentSize: documentSizeOf(commit.written, commit.origin),
+    keepsAllocation: keepsAllocation(commit),
     record,
     before,
     stored,
@@ -91,6 +95,11 @@ const proposalOf = (
     })),
   };
 };
+
+const keepsAllocation = ({ origin, written, parsed, current }: CommitEffects): boolean =>
+  origin.mark !== undefined &&
+  !agreeAt(written.properties, parsed.properties, ['Allocation']) &&
+  agreeAt(current?.properties ?? null, parsed.properties, ['Allocation']);
 
 /** InfraKit prints `Noop` for a commit that neither scales nor rolls. That would mislead when something else changes. */
 const withHeadline = (headline: string, lines: readonly string[], changed: boolean): readonly string[] => {

@@ -1,6 +1,7 @@
 import { HoldfastError } from '../../core/base/errors.js';
 import { plural } from '../../core/text/plural.js';
-import type { CommitRequest } from './commit-request.js';
+import { type CommitRequest, requestFor } from './commit-request.js';
+import { allowsShrink } from './commit-rules.js';
 import type { Proposal } from './propose-commit.js';
 
 /** An unconfirmed plan terminates more instances at once than the budget allows, empties a mount, or grows suspiciously. Nothing was changed. */
@@ -15,7 +16,7 @@ export const requireConfirmed = (request: CommitRequest, proposals: readonly Pro
   if (request.confirm || request.origin.upload !== undefined) return;
   const questions = proposals.flatMap(({ destroys, parsed, plan, leap, question }) => {
     const group = `group "${parsed.spec.id}"`;
-    if (destroys > 0)
+    if (destroys > 0 && !allowsShrink(requestFor(request, parsed.spec.id).origin, parsed.spec))
       return [
         `${group}: ${plan}; that terminates ${plural(destroys, 'instance')} at once, more than its budget allows`,
       ];

@@ -19,7 +19,7 @@ import { checkTargetGroups } from './check/check-target-groups.js';
 import { checkUnowned } from './check/check-unowned.js';
 import { windowsIssues } from './check/check-windows.js';
 import type { CommitEffects } from './commit-effects.js';
-import { refusalOf } from './commit-rules.js';
+import { refusalOf, shrinkWarnings } from './commit-rules.js';
 import { explainChanges, explainMovedImages } from './explain/explain-changes.js';
 import { commandWarnings } from './explain/explain-commands.js';
 import { explainEphemeral } from './explain/explain-ephemeral.js';
@@ -30,6 +30,7 @@ import { explainRefresh } from './explain/explain-refresh.js';
 import { explainRollout } from './explain/explain-rollout.js';
 import { explainSpot } from './explain/explain-spot.js';
 import { explainTypes } from './explain/explain-types.js';
+import { explainUndone } from './explain/explain-undone.js';
 import { explainVolumes } from './explain/explain-volumes.js';
 import { explainWarm } from './explain/explain-warm.js';
 import { type Findings, mergeFindings } from './findings.js';
@@ -70,6 +71,7 @@ const CHECKS = {
   }),
   refresh: ({ record, before, revision, now, isPinned }) =>
     explainRefresh(record, before, revision, { now, looksUp: !isPinned }),
+  undone: explainUndone,
   growth: ({ leap }) => ({ warnings: lineOf(leap) }),
   signatures: ({ unsigned }) => ({ warnings: lineOf(unsigned) }),
   document: ({ written }) => ({ warnings: written.warnings }),
@@ -130,6 +132,7 @@ const CHECKS = {
   }),
   transition: ({ record, was, becomes, members, origin }) => ({
     issues: refusalOf({ record, before: was, revision: becomes, members, origin }),
+    warnings: shrinkWarnings({ before: was, revision: becomes, members, origin }),
   }),
 } satisfies Record<string, Check>;
 

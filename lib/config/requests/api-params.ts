@@ -6,6 +6,7 @@ import { HOOK_RESULTS } from '../../core/member/instance.js';
 import { LONGEST_REPORT } from '../../core/member/reported.js';
 import { ASIDE_AS, LONGEST_ASIDE_REASON } from '../../core/member/set-aside.js';
 import { LONGEST_MESSAGE } from '../../core/revision/history.js';
+import { LONGEST_FILE_NAME } from '../../core/spec/commit-limits.js';
 import { MAX_GROUPS, MAX_SIGNED_FILES } from '../limits.js';
 
 const requestId = z.string().min(1).max(128).optional();
@@ -61,7 +62,14 @@ export const API_PARAMS = {
         .max(MAX_SIGNED_FILES)
         .optional(),
       IfRevision: z.int().min(1).optional(),
+      OnlyChanged: z.boolean().optional(),
+      Files: z.record(id, z.string().min(1).max(LONGEST_FILE_NAME)).optional(),
+      Edited: z.boolean().optional(),
       ...pretending,
+    })
+    .refine(({ OnlyChanged, IfRevision, Edited }) => !(OnlyChanged && (IfRevision || Edited)), {
+      error: 'excludes IfRevision and Edited: an edit has no file to compare',
+      path: ['OnlyChanged'],
     })
     .refine(declares, { error: 'is missing: give it, or a Document', path: ['Specs'] })
     .refine(

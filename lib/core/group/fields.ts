@@ -39,7 +39,8 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   declared: { writer: 'command', unwatch: 'kept', destroy: 'kept' },
   history: { writer: 'command', unwatch: 'kept', destroy: 'kept' },
 
-  // These keep an old upload, signature or request from creating the group again.
+  // These keep an old document, upload, signature or request from creating the group again.
+  applied: { writer: 'command', unwatch: 'kept', destroy: 'kept' },
   upload: { writer: 'command', unwatch: 'kept', destroy: 'kept' },
   signedAt: { writer: 'command', unwatch: 'kept', destroy: 'kept' },
   answers: { writer: 'command', unwatch: 'kept', destroy: 'kept' },

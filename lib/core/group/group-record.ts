@@ -5,6 +5,7 @@ import type { Json } from '../base/json.js';
 import type { BackupRecord } from '../cluster/backup.js';
 import type { ReportedUnhealthy } from '../member/reported.js';
 import type { SetAside } from '../member/set-aside.js';
+import type { AppliedDocument } from '../revision/applied-document.js';
 import type { StackUpdate } from '../revision/stack-updates.js';
 import type { Rollout } from '../rollout.js';
 import type { Scaled } from '../scaling/scaled.js';
@@ -179,6 +180,8 @@ export interface GroupRecord extends UnwatchMemory {
   readonly lastDocument?: { readonly size: number; readonly declared: number };
   /** A size that a user has pinned until the given time, whatever the load. */
   readonly held?: { readonly size: number; readonly until: Instant };
+  /** The last document that was committed with `--changed`. */
+  readonly applied?: AppliedDocument;
   /** The newest upload and the Allocation that it declared. */
   readonly upload?: {
     readonly key: string;

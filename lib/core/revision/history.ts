@@ -43,7 +43,7 @@ const pruned = (group: RevisionFacts, current: CommittedRevision): readonly Comm
 
 const LONGEST_HISTORY = HISTORY_KEPT + 5;
 
-/** Entries that stay while there is room: the newest document, and the first release after the rollback's target with its predecessor. */
+/** Entries that stay while there is room: the newest document, a later edit, and the first release after the rollback's target with its predecessor. */
 const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
   const { history } = group;
   const target = rollbackTarget(group);
@@ -52,7 +52,8 @@ const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
       ? undefined
       : history.findLast((it) => it.number > target.number && it.configHash !== target.configHash);
   const predecessor = release && history.find(({ number }) => number === release.number - 1);
-  return [history.find(isFromDocument), release, predecessor].filter((it) => it !== undefined);
+  const written = history.find((it) => it.edited || isFromDocument(it));
+  return [history.find(isFromDocument), written, release, predecessor].filter((it) => it !== undefined);
 };
 
 /** Whether a user's file or template made a revision. Earlier releases recorded an edit like a file. */

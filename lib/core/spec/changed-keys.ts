@@ -40,7 +40,8 @@ export const changedKeys = (
 };
 
 const listed = (all: readonly Difference[], text: (one: Difference) => string): readonly string[] => [
-  ...all.slice(0, MOST).map(text),
+  // A plan has one line for each change, and a tag's key may have line breaks.
+  ...all.slice(0, MOST).map((one) => text(one).replace(/\r\n?|\n/g, '\\n')),
   ...(all.length > MOST ? [plural(all.length - MOST, 'more key')] : []),
 ];
 

@@ -27,3 +27,6 @@ export const commitBudget = (): ((
     return `the files declare more than the ${limit} that a commit can have: commit them in parts`;
   };
 };
+
+/** The most characters of a file's name that a group stores. */
+export const LONGEST_FILE_NAME = 200;

@@ -13,6 +13,7 @@ import { declaresVolume, placeOfVolume } from '../../volume-views.js';
 import { petZoneIssues } from '../check/check-pet-zones.js';
 import { checkRestore } from '../check/check-restore.js';
 import type { CommitEffects } from '../commit-effects.js';
+import { allowsShrink } from '../commit-rules.js';
 import { type Findings, mergeFindings } from '../findings.js';
 import type { Origin } from '../origin.js';
 
@@ -51,7 +52,7 @@ export const explainVolumes = async (
       ...emptied,
       ...(staying && rolls ? [isRollback ? OLDER_NOW : OLDER_LATER] : []),
     ],
-    questions: isRollback ? [] : emptied,
+    questions: isRollback || allowsShrink(origin, revision.spec) ? [] : emptied,
     // A rollback's target was accepted before, and a rollback shrinks no volume.
     issues: isRollback
       ? []

@@ -1,0 +1,131 @@
+import type { Json } from '../../../core/base/json.js';
+import { agreeAt, changedPaths, getAt, type KeyPath } from '../../../core/base/json-path.js';
+import type { CommittedRevision, GroupRecord } from '../../../core/group/group-record.js';
+import { describeChange } from '../../../core/revision/describe-change.js';
+import { isFromDocument, isOfPredecessor } from '../../../core/revision/history.js';
+import { originOf } from '../../../core/revision/origin.js';
+import type { RevisionStep } from '../../../core/revision/revision-step.js';
+import { lastDocumentSize } from '../../../core/scaling/kept-size.js';
+import { keyNames } from '../../../core/text/key-names.js';
+import { plainText } from '../../../core/text/plain-text.js';
+import type { Runtime } from '../../runtime.js';
+import type { CommitEffects } from '../commit-effects.js';
+import { type Findings, mergeFindings } from '../findings.js';
+import { uploadKey } from '../origin.js';
+import { readSteps } from '../read-steps.js';
+
+type Commit = CommitEffects & { readonly record: GroupRecord };
+
+/** Names the work of others that a document or a rollback undoes, and another file that declared the group. */
+export const explainUndone = async (effects: CommitEffects, runtime: Runtime): Promise<Findings> => {
+  const { record, origin, changed } = effects;
+  if (record === undefined || record.watch === 'destroyed') return {};
+  const commit = { ...effects, record };
+  if (origin.restores !== undefined)
+    return { warnings: await undoneByRollback(runtime, commit, origin.restores) };
+  if (origin.again) return {};
+  const rollback = undoneRollback(commit);
+  // The author of an edit has seen the current spec.
+  const undone = changed && !origin.edited ? await undoneByDocument(runtime, commit) : [];
+  return mergeFindings([{ warnings: [...otherFile(commit), ...undone] }, rollback]);
+};
+
+/** A rollback is meant to undo the first release after its target, so only the other changes are named. */
+const undoneByRollback = async (
+  runtime: Runtime,
+  commit: Commit,
+  target: number,
+): Promise<readonly string[]> => {
+  const { history } = commit.record;
+  const since = history.findLast(({ number }) => number >= target);
+  if (since === undefined) return [];
+  const steps = await readSteps(runtime, commit.record, since);
+  const release = steps.findLast(({ isRelease }) => isRelease);
+  return undoneLines(commit, steps, (step, path) => step !== release && !keepsItems(commit, step, path));
+};
+
+/** A merged list differs from the current one, and may still have everything that the step added and removed. */
+const keepsItems = ({ parsed }: Commit, { before, after }: RevisionStep, path: KeyPath): boolean => {
+  const [old, now, next] = [itemsAt(before, path), itemsAt(after, path), itemsAt(parsed.properties, path)];
+  const moved = [...old, ...now].filter((it) => old.includes(it) !== now.includes(it));
+  return path.at(-1) === 'TargetGroupARNs' && moved.every((it) => next.includes(it) === now.includes(it));
+};
+
+const itemsAt = (properties: Json, path: KeyPath): readonly Json[] => [getAt(properties, path) ?? []].flat();
+
+/** A document's author knows the group as of the last document from the same source. A kept size can be older than that. */
+const undoneByDocument = async (runtime: Runtime, commit: Commit): Promise<readonly string[]> => {
+  const { record, origin, applied, parsed, current } = commit;
+  const history = record.history.filter(({ number }) => !isOfPredecessor(record, number));
+  const own = history.find((it) => origin.upload !== undefined && it.origin === `s3:${uploadKey(origin)}`);
+  const known = applied?.revision ?? (own ?? history.find(isFromDocument))?.number ?? 0;
+  const resizes = !agreeAt(current?.properties ?? null, parsed.properties, ['Allocation']);
+  const hasKeptSize = resizes && lastDocumentSize(record) !== record.declared;
+  const oldest = history.findLast((it) => it.number > known || (hasKeptSize && isManual(it)));
+  if (oldest === undefined) return [];
+  const since = history.find(({ number }) => number < oldest.number) ?? oldest;
+  return undoneLines(commit, await readSteps(runtime, record, since), (step, path) => {
+    const { entry, before } = step;
+    // A fix after a rollback undoes nothing, and `undoneRollback` reports a return to the same config.
+    if (originOf(entry) === 'rollback')
+      return entry.number > known && !step.isRelease && agreeAt(before, parsed.properties, path);
+    if (path[0] !== 'Allocation') return entry.number > known;
+    return (entry.number > known || isManual(entry)) && reversesResize(step, parsed.properties, path);
+  });
+};
+
+const isManual = (entry: CommittedRevision): boolean =>
+  entry.edited === true || ['scale', 'shrink'].includes(originOf(entry));
+
+/** Further growth does not undo a scale-out, and a change of other pets does not undo a shrink. */
+const reversesResize = ({ before, after }: RevisionStep, next: Json, path: KeyPath): boolean => {
+  const [old, now, wanted] = [itemsAt(before, path), itemsAt(after, path), itemsAt(next, path)];
+  if (path.at(-1) === 'Size') return !(Number(old) < Number(now) && Number(now) < Number(wanted));
+  return [...old, ...now].some(
+    (id) => old.includes(id) !== now.includes(id) && wanted.includes(id) !== now.includes(id),
+  );
+};
+
+/** Attributes each changed key to the newest step that set it. */
+const undoneLines = (
+  { current, parsed }: Commit,
+  steps: readonly RevisionStep[],
+  isUndone: (step: RevisionStep, path: KeyPath) => boolean,
+): readonly string[] => {
+  const paths = changedPaths(current?.properties ?? parsed.properties, parsed.properties);
+  const authors = paths.map((path) => steps.find(({ before, after }) => !agreeAt(before, after, path)));
+  return steps.flatMap((step) => {
+    const undone = paths.filter((path, index) => authors[index] === step && isUndone(step, path));
+    const change = step.hasGap ? `a change up to revision ${step.entry.number}` : describeChange(step.entry);
+    return undone.length === 0 ? [] : [`Undoes ${change}: ${keyNames(undone)}`];
+  });
+};
+
+/** With `--changed`, nobody may have read the plan, so a return to a config that was rolled back needs confirmation. */
+const undoneRollback = ({ record, parsed: { spec }, origin }: Commit): Findings => {
+  const last = record.history.find(({ configHash }) => configHash === spec.configHash);
+  if (!last?.left || isOfPredecessor(record, last.number)) return {};
+  const rollback = record.history.find((it) => it.number === last.number + 1 && originOf(it) === 'rollback');
+  const line = `Undoes ${rollback ? describeChange(rollback) : 'a rollback'}: returns to the config of revision ${last.number}`;
+  return origin.mark === undefined
+    ? { warnings: [line] }
+    : { warnings: [`${line}; that needs --yes`], questions: [line] };
+};
+
+const otherFile = ({ record: { history, applied, upload }, origin, changed }: Commit): readonly string[] => {
+  const last = history.find(isFromDocument);
+  const ours = uploadKey(origin) ?? origin.mark?.file;
+  const isUploaded = originOf(last) === 'upload' && (last?.number ?? 0) > (applied?.revision ?? 0);
+  const theirs = isUploaded ? upload?.key : (applied?.file ?? upload?.key);
+  if (theirs === undefined || origin.edited) return [];
+  // A commit without `--changed` does not name its file. The same file has a longer name from another working directory.
+  const isOther =
+    ours === undefined
+      ? isUploaded && changed
+      : !`/${ours}`.endsWith(`/${theirs}`) && !`/${theirs}`.endsWith(`/${ours}`);
+  if (!isOther) return [];
+  const entry = isUploaded ? last : history.find(({ number }) => number === applied?.revision);
+  return [
+    `Another file declared this group: ${plainText(theirs)}${entry ? `, in ${describeChange(entry)}` : ''}`,
+  ];
+};
