@@ -1,12 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createReadStream, realpathSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { addAbortSignal } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import yoctoSpinner from 'yocto-spinner';
 import type {
@@ -117,17 +116,23 @@ function processIo(signal: AbortSignal): Io {
         lines.close();
       }
     },
-    readFile: async (path) => textOf(await readFile(path)),
+    readFile: async (path, limit = LARGEST_FILE) => {
+      const found = await stat(path);
+      if (found.isFile()) refuseAbove(limit, found.size);
+      return textOf(createReadStream(path), limit);
+    },
     readBytes: (path, limit) =>
       bytesOf(addAbortSignal(signal, path === '-' ? process.stdin : createReadStream(path)), limit),
     listFiles: async (path) =>
       (await readdir(path, { withFileTypes: true }))
         .filter((it) => !it.isDirectory())
         .map(({ name }) => name),
+    listFolders: async (path) =>
+      (await readdir(path, { withFileTypes: true })).filter((it) => it.isDirectory()).map(({ name }) => name),
     createFile: (path, content) => writeFile(path, content, { flag: 'wx' }),
     writeFile: (path, content) => writeFile(path, content),
     edit: editText,
-    readStdin: async () => textOf(await buffer(process.stdin)),
+    readStdin: (limit = LARGEST_FILE) => textOf(process.stdin, limit),
     signal,
     spinner: (first) => {
       const spinner = yoctoSpinner({ text: first, stream: process.stderr, handleSignals: false }).start();
@@ -154,7 +159,16 @@ async function bytesOf(stream: AsyncIterable<Buffer>, limit: number): Promise<Ui
   return Buffer.concat(chunks);
 }
 
-function textOf(bytes: Uint8Array): string {
+const LARGEST_FILE = 16 * 1024 * 1024;
+
+function refuseAbove(limit: number, bytes: number): void {
+  if (bytes > limit) throw Object.assign(new Error(`it is larger than ${limit} bytes`), { code: 'EFBIG' });
+}
+
+/** A pipe has no size, so its bytes are counted as they arrive. */
+async function textOf(stream: AsyncIterable<Buffer>, limit: number): Promise<string> {
+  const bytes = await bytesOf(stream, limit);
+  refuseAbove(limit, bytes.length);
   const text = utf8Text(bytes);
   if (text === undefined) throw new Error(`it is ${NOT_UTF8}`);
   return text;

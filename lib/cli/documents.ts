@@ -1,6 +1,8 @@
 import type { Committed, SignedDocument, SpecDocument } from '../app/api-types.js';
+import { MAX_TEXT_BYTES } from '../config/limits.js';
 import type { Issue } from '../core/base/issue.js';
 import { isJsonObject, type JsonObject } from '../core/base/json.js';
+import { inFigures } from '../core/text/in-figures.js';
 import { parsePath, pathText } from '../core/text/issue-path.js';
 import type { Context, ParseGroups } from './command.js';
 import { Failure, invalid, usage } from './failure.js';
@@ -53,7 +55,7 @@ const inOrder = (issues: readonly Issue[]): readonly Issue[] =>
   );
 
 /** The name of standard input in messages. */
-const STDIN = '<stdin>';
+export const STDIN = '<stdin>';
 
 interface TextFile {
   readonly file: string;
@@ -69,6 +71,33 @@ export async function readText({ io }: Context, file: string): Promise<TextFile>
     throw usage(`cannot read "${file === '-' ? STDIN : file}": ${why(error)}`);
   }
 }
+
+/** The text of a config document. A file in UTF-16 can have twice the bytes of its text. */
+export async function readDocumentText({ io }: Context, file: string): Promise<TextFile> {
+  const [name, limit] = [file === '-' ? STDIN : file, 2 * MAX_TEXT_BYTES];
+  try {
+    return { file: name, text: await (file === '-' ? io.readStdin(limit) : io.readFile(file, limit)) };
+  } catch (error) {
+    if (codeOf(error) !== 'EFBIG') throw usage(`cannot read "${name}": ${why(error)}`);
+    const message = `is larger than ${MAX_TEXT_BYTES} bytes; split it into several files`;
+    throw invalid([{ path: '', message, at: { file: name, line: 1, column: 1 } }]);
+  }
+}
+
+/** The most characters that a command reads from all its documents. Their texts stay in memory, for the positions of errors. */
+const MAX_TOTAL_TEXT = 32_000_000;
+
+/** Returns a function that adds up the texts of one command, and throws once they exceed the limit. */
+export const textBudget = (): ((text: string) => void) => {
+  let total = 0;
+  return (text) => {
+    total += text.length;
+    if (total > MAX_TOTAL_TEXT)
+      throw usage(
+        `the files have more than ${inFigures(MAX_TOTAL_TEXT)} characters together: give fewer at once`,
+      );
+  };
+};
 
 /** The first bytes of FILE: more than `limit` only if it is longer than that. */
 export async function readBytes({ io }: Context, file: string, limit: number) {
@@ -86,19 +115,25 @@ export async function readBytes({ io }: Context, file: string, limit: number) {
 }
 
 /** Reads and checks a config document; nothing was sent anywhere when it throws. */
-export async function readGroups(context: Context, file: string): Promise<GroupFile> {
-  const { text, file: name } = await readText(context, file);
+export async function readGroups(context: Context, file: string, spend = textBudget()): Promise<GroupFile> {
+  const { text, file: name } = await readDocumentText(context, file);
+  spend(text);
   const written = await groupFile(context.world.parseGroups, text, name);
   const signatures = file === '-' ? undefined : await signaturesOf(context, file);
   if (signatures === undefined) return written;
+  spend(signatures);
   const signed = { Document: text, Signatures: [signatures] };
   return { ...written, declares: signed, documents: [{ Name: name, ...signed }] };
 }
 
-/** The names of the files in a folder; `undefined` if the path is no folder. */
-export async function listFolder({ io }: Context, path: string): Promise<readonly string[] | undefined> {
+/** The names of a folder's files and subfolders; `undefined` if the path is no folder. */
+export async function listFolder(
+  { io }: Context,
+  path: string,
+): Promise<Readonly<Record<'files' | 'folders', readonly string[]>> | undefined> {
   try {
-    return await io.listFiles?.(path);
+    const files = await io.listFiles?.(path);
+    return files && { files, folders: (await io.listFolders?.(path)) ?? [] };
   } catch (error) {
     if (['ENOTDIR', 'ENOENT'].includes(codeOf(error))) return undefined;
     throw usage(`cannot read "${path}": ${why(error)}`);
@@ -130,7 +165,7 @@ export async function groupFile(parseGroups: ParseGroups, text: string, name: st
     warned: (answers) =>
       answers.map((answer) => ({
         ...answer,
-        Warnings: [...new Set([...warnings(answer.ID), ...answer.Warnings])],
+        Warnings: [...new Set([...(answer.Skipped ? [] : warnings(answer.ID)), ...answer.Warnings])],
       })),
     place: (issue) => {
       const group = groups.find(({ spec }) => `${issue.path}.`.startsWith(`groups.${spec.ID}.`));

@@ -1,24 +1,33 @@
-import { join, resolve } from 'node:path';
 import type { SignedDocument } from '../app/api-types.js';
 import type { Issue } from '../core/base/issue.js';
 import { commitBudget, MAX_SIGNED_FILES } from '../core/spec/commit-limits.js';
-import type { Context } from './command.js';
-import { type GroupFile, listFolder, readGroups } from './documents.js';
+import type { Context, Given } from './command.js';
+import { type DocumentPaths, documentPaths } from './document-paths.js';
+import { type GroupFile, readGroups, textBudget } from './documents.js';
 import { Failure, invalid, usage } from './failure.js';
 
-const DOCUMENT_NAME = /^[^.].*\.(?:json|ya?ml)$/i;
+export interface GroupFiles extends GroupFile, DocumentPaths {
+  /** The file of each group. */
+  readonly fileNames: ReadonlyMap<string, string>;
+}
 
 /**
  * Reads several files and folders as one commit. Nothing was sent anywhere when it throws.
  * @throws {Failure} with the mistakes of all files.
  */
-export async function readGroupFiles(context: Context, words: readonly string[]): Promise<GroupFile> {
+export async function readGroupFiles(
+  context: Context,
+  given: Given,
+  words = given.words,
+): Promise<GroupFiles> {
   const files: GroupFile[] = [];
   const issues: Issue[] = [];
   const spend = commitBudget();
-  for (const path of await pathsOf(context, words)) {
+  const spendText = textBudget();
+  const found = await documentPaths(context, given, words);
+  for (const path of found.paths) {
     try {
-      const file = await readGroups(context, path);
+      const file = await readGroups(context, path, spendText);
       const excess = spend(file.specs);
       if (excess !== undefined) throw usage(excess);
       files.push(file);
@@ -30,22 +39,8 @@ export async function readGroupFiles(context: Context, words: readonly string[])
   issues.push(...duplicates(files));
   if (issues.length > 0) throw invalid(issues);
   const [only] = files;
-  return only !== undefined && files.length === 1 ? only : merged(files);
-}
-
-/** Each file once, in the order given. As with `kubectl apply -f`, a folder's subfolders are not read. */
-async function pathsOf(context: Context, words: readonly string[]): Promise<readonly string[]> {
-  const paths = new Map<string, string>();
-  for (const word of words) {
-    const names = word === '-' ? undefined : await listFolder(context, word);
-    const inside = names?.filter((name) => DOCUMENT_NAME.test(name)).sort();
-    if (inside?.length === 0) throw usage(`folder "${word}" has no .json, .yaml or .yml file`);
-    for (const path of inside?.map((name) => join(word, name)) ?? [word]) {
-      const key = path === '-' ? path : resolve(context.io.directory, path);
-      if (!paths.has(key)) paths.set(key, path);
-    }
-  }
-  return [...paths.values()];
+  const fileNames = new Map(files.flatMap(({ specs, name }) => specs.map(({ ID }) => [ID, name])));
+  return { ...(only !== undefined && files.length === 1 ? only : merged(files)), ...found, fileNames };
 }
 
 function duplicates(files: readonly GroupFile[]): readonly Issue[] {

@@ -18,16 +18,19 @@ export interface Io {
   readonly interactive: boolean;
   /** Asks on the terminal; the answer without its line end. */
   ask(question: string): Promise<string>;
-  readFile(path: string): Promise<string>;
+  /** Fails with the code `EFBIG` for a file of more than `limit` bytes, or of more than any command needs. */
+  readFile(path: string, limit?: number): Promise<string>;
   /** Reads a file, or standard input for `-`, and stops once it has more than `limit` bytes. Absent where there is only text. */
   readBytes?(path: string, limit: number): Promise<Uint8Array>;
   /** The names in a folder, without its subfolders. Fails with the code `ENOTDIR` for a file. Absent where there are no folders. */
   listFiles?(path: string): Promise<readonly string[]>;
+  /** The names of a folder's subfolders. Symbolic links are not followed. */
+  listFolders?(path: string): Promise<readonly string[]>;
   /** Fails with the code `EEXIST` if the path exists. */
   createFile(path: string, text: string): Promise<void>;
   /** Creates or overwrites a file. */
   writeFile(path: string, text: string): Promise<void>;
-  readStdin(): Promise<string>;
+  readStdin(limit?: number): Promise<string>;
   /** Opens a new file of this name and text in the user's editor. @returns its path, once the editor is closed. */
   edit(name: string, text: string): Promise<string>;
   /** Raised when the user wants to stop (Ctrl-C). */

@@ -1,16 +1,30 @@
+import { GROUP_ID_PATTERN } from '../core/base/ids.js';
 import type { Context } from './command.js';
+import { Failure } from './failure.js';
 
-const NO_FILE = new Set(['ENOENT', 'EISDIR', 'ENOTDIR', 'ENAMETOOLONG']);
+const NO_FILE = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG']);
 
-/** Whether a word that can be either names a file and not a group: the file exists, and no group has that name. */
+/** Whether a word that can be either names a file or folder and not a group: it exists, and no group has that name. */
 export async function namesFile(context: Context, word: string): Promise<boolean> {
   if (word === '-') return true;
   // A file that cannot be read still exists, and the command that reads it reports why.
-  const exists = await context.io.readFile(word).then(
-    () => true,
-    (error: unknown) => !NO_FILE.has(Object(error).code),
+  const code: string = await context.io.readFile(word).then(
+    () => '',
+    (error: unknown) => Object(error).code,
   );
-  if (!exists) return false;
+  if (NO_FILE.has(code)) return false;
+  if (code === 'EISDIR' && GROUP_ID_PATTERN.test(word)) return isUnknown(context, word);
   const { Groups } = await (await context.target()).call('Group.List', {});
   return !Groups.some(({ ID }) => ID === word || ID.endsWith(`/${word}`));
+}
+
+/** A folder often has the name of its group, which the list omits while it is unwatched. */
+async function isUnknown(context: Context, ID: string): Promise<boolean> {
+  try {
+    await (await context.target()).call('Group.History', { ID });
+    return false;
+  } catch (error) {
+    if (error instanceof Failure && error.code === 'NotFound') return true;
+    throw error;
+  }
 }

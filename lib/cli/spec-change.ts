@@ -1,5 +1,6 @@
 import { isJsonObject, type Json } from '../core/base/json.js';
-import { declaredEncryption, withEncryption } from '../core/spec/encryption.js';
+import { getAt, setAt } from '../core/base/json-path.js';
+import { asStored } from '../core/revision/applied-document.js';
 import { type DiffLine, diffLines } from './diff-lines.js';
 import { Failure } from './failure.js';
 import type { Paint } from './render/paint.js';
@@ -37,11 +38,12 @@ export const specTexts = async (
   target: Target,
   id: string,
   written: Json,
+  keepsAllocation = false,
 ): Promise<{ readonly before: string; readonly after: string }> => {
   const before = await committed(target, id);
   if (before === undefined) return { before: '', after: specText(written) };
-  const step = declaredEncryption(written) ?? declaredEncryption(before) ?? 'none';
-  return { before: specText(before), after: specText(withEncryption(written, step)) };
+  const after = keepsAllocation ? setAt(written, ['Allocation'], getAt(before, ['Allocation'])) : written;
+  return { before: specText(before), after: specText(asStored(after, before)) };
 };
 
 /** A spec's changes in the format of `diff -u`. */

@@ -6,6 +6,7 @@ import type { CommandResult, Context } from './command.js';
 import { Failure, usage } from './failure.js';
 import { newEvents } from './new-events.js';
 import { startProgress } from './progress.js';
+import { oneLine } from './render/terminal-text.js';
 import { durationText } from './render/time.js';
 import type { Target } from './target/target.js';
 
@@ -44,7 +45,7 @@ export async function waitForEvent(
         if (key !== undefined) last.set(id, key);
         const hit = found.find(isIt);
         if (hit !== undefined)
-          return { text: `${hit.Group}: ${event}: ${hit.Reason}`, json: camelDocument(hit) };
+          return { text: `${hit.Group}: ${event}: ${oneLine(hit.Reason)}`, json: camelDocument(hit) };
       }
       progress.update(`${ids.join(', ')}: waiting for ${event}`);
       if (clock.now() - began + LOOK_EVERY_MS > timeout)

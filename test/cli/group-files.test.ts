@@ -1,8 +1,8 @@
-import { describe, expect, it } from 'vitest';
-import type { Params } from '../../lib/app/api-types.js';
+import { describe, expect, it, vi } from 'vitest';
+import type { GroupLine, Params } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { cattle } from '../support/scenario-specs.js';
-import { ApiError, documentOf, type Given, run } from './world.js';
+import { type Answers, ApiError, documentOf, type Given, run } from './world.js';
 
 const textOf = (...ids: string[]) =>
   JSON.stringify({
@@ -14,7 +14,7 @@ const FILES = {
   'groups/db.YAML': textOf('db', 'cache'),
   'groups/README.md': '# Groups',
   'groups/.web.json': 'an editor left this',
-  'groups/old/web.json': textOf('old'),
+  'groups/.git/web.json': textOf('hidden'),
   'api.yml': textOf('api'),
 };
 
@@ -31,7 +31,7 @@ const commitGroups = ({ Specs = [] }: Params<'Group.CommitGroups'>) => ({
 const given = (files: Record<string, string> = {}, more: Given = {}): Given => ({
   files: { ...FILES, ...files },
   parseGroups: parseGroupFile,
-  answers: { 'Group.CommitGroups': commitGroups },
+  answers: { 'Group.CommitGroups': commitGroups, 'Group.List': () => ({ Groups: [] }) },
   ...more,
 });
 
@@ -126,5 +126,59 @@ describe("a commit's message", () => {
       [],
       'error: --message has 501 characters; give at most 500\n',
     ]);
+  });
+});
+
+describe('a folder', () => {
+  const NESTED = { 'groups/prod/eu/shop.json': textOf('shop') };
+
+  it.each(['commit', 'watch', 'validate', 'describe-update'])(
+    'has its subfolders named by group %s, and read with --recursive',
+    async (command) => {
+      const flat = await run(`group ${command} groups/`, given(NESTED));
+      expect(flat.err).toContain('Skipped subfolders, which --recursive reads: groups/prod\n');
+      expect([flat.exitCode, flat.out.includes('shop')]).toEqual([0, false]);
+      const deep = await run(`group ${command} groups/ --recursive`, given(NESTED));
+      expect([deep.out.includes('shop'), deep.err.includes('Skipped')]).toEqual([true, false]);
+    },
+  );
+
+  const diff = (words: string, list: Answers['Group.List']) =>
+    run(
+      `group diff ${words} --exit-code`,
+      given(NESTED, { answers: { 'Group.CommitGroups': () => ({ Groups: [] }), 'Group.List': list } }),
+    );
+  const fleet = () => ({
+    Groups: Object.entries({ web: 'watched', left: 'watched', ending: 'destroying' }).map(
+      ([ID, Watch]) => ({ ID, Watch }) as GroupLine,
+    ),
+  });
+
+  it('has a plan that names the watched groups without a file, and exits with 0', async () => {
+    const ran = await diff('groups --markdown', fleet);
+    expect(ran.out).toMatch(/keep running: left\nSkipped subfolders.*groups\/prod\n/);
+    expect(ran.exitCode).toBe(0);
+    expect(documentOf(await diff('groups --json', fleet))).toMatchObject({
+      withoutFile: ['left'],
+      skippedFolders: ['groups/prod'],
+    });
+    expect((await diff('api.yml', fleet)).out).not.toContain('left');
+  });
+
+  it('has a plan even if the groups cannot be listed', async () => {
+    const ran = await diff('groups', () => {
+      throw new ApiError('Internal', 'no');
+    });
+    expect([ran.exitCode, ran.out]).toEqual([0, expect.stringContaining('could not be compared')]);
+  });
+
+  it('is refused as soon as its texts are too long together', async () => {
+    const text = '#'.repeat(1_000_000);
+    const files = Object.fromEntries(Array.from({ length: 600 }, (_, n) => [`big/${n}.yaml`, text]));
+    const parseGroups = vi.fn(async () => ({ groups: [] }));
+    expect((await run('group validate big', { files, parseGroups })).err).toContain(
+      'more than 32,000,000 characters',
+    );
+    expect(parseGroups).toHaveBeenCalledTimes(32);
   });
 });

@@ -130,6 +130,13 @@ export async function run(line: string | readonly string[], given: Given = {}): 
         throw Object.assign(new Error(`ENOTDIR, scandir '${path}'`), { code: 'ENOTDIR' });
       return inside.map((file) => file.slice(folder.length)).filter((name) => !name.includes('/'));
     },
+    listFolders: async (path) => {
+      const folder = `${path.replace(/\/$/, '')}/`;
+      const inside = Object.keys(given.files ?? {}).filter((file) => file.startsWith(folder));
+      return [
+        ...new Set(inside.flatMap((file) => file.slice(folder.length).split('/').slice(0, -1).slice(0, 1))),
+      ];
+    },
     createFile: async (path, text) => {
       if (given.files?.[path] !== undefined || created.has(path)) {
         throw Object.assign(new Error(`EEXIST, open '${path}'`), { code: 'EEXIST' });

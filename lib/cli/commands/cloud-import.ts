@@ -1,5 +1,6 @@
 import type { Command } from '../command.js';
-import { readGroups } from '../documents.js';
+import { documentPaths, RECURSIVE } from '../document-paths.js';
+import { readGroups, textBudget } from '../documents.js';
 import { Failure, usage } from '../failure.js';
 import { onAws } from '../target/on-aws.js';
 
@@ -7,7 +8,8 @@ export const importAccount: Command = {
   name: 'import',
   summary:
     'copy the resources that documents refer to from an AWS account to the local cloud; the account is only read',
-  words: [{ name: 'FILE', help: 'config documents', several: true }],
+  words: [{ name: 'FILE', help: 'config documents or folders', several: true }],
+  flags: [RECURSIVE],
   examples: ['holdfast cloud import web.json --profile work --region eu-west-1'],
   exits: { 1: 'some resources were not found in the account; the rest were copied' },
   readsAccount: true,
@@ -17,7 +19,9 @@ export const importAccount: Command = {
       throw usage('the copy goes to the local cloud; leave out --stack and HOLDFAST_STACK');
     }
     const specs = [];
-    for (const file of given.words) specs.push(...(await readGroups(context, file)).specs);
+    const spend = textBudget();
+    for (const file of (await documentPaths(context, given)).paths)
+      specs.push(...(await readGroups(context, file, spend)).specs);
     const [profile, region] = [given.text('profile'), given.text('region')];
     const { readAccount } = world;
     if (readAccount === undefined) throw new Failure('Missing', 'this build has no local cloud');

@@ -1,7 +1,8 @@
 import type { SpecDocument } from '../../app/api-types.js';
 import type { Command, Context } from '../command.js';
 import { reportText } from '../doctor/report.js';
-import { groupFile, readText } from '../documents.js';
+import { documentPaths, RECURSIVE } from '../document-paths.js';
+import { groupFile, readText, textBudget } from '../documents.js';
 import { Failure, usage } from '../failure.js';
 import { onAws } from '../target/on-aws.js';
 import { rpcTarget } from '../target/rpc-target.js';
@@ -13,12 +14,13 @@ export const doctor: Command = {
   words: [
     {
       name: 'FILE',
-      help: 'config documents, or templates that cdk synth wrote; with --stack, its groups are checked as well',
+      help: 'config documents, folders, or templates that cdk synth wrote; with --stack, its groups are checked as well',
       optional: true,
       several: true,
     },
   ],
   flags: [
+    RECURSIVE,
     { flags: '--without-cdk', help: 'the plain template is deployed, so no CDK bootstrap is needed' },
     { flags: '--qualifier <word>', help: 'the qualifier of the CDK bootstrap, if it is not the default' },
   ],
@@ -41,7 +43,9 @@ export const doctor: Command = {
     ];
     const where = { ...(profile && { profile }), ...(region && { region }) };
     const files: Awaited<ReturnType<typeof readFile>>[] = [];
-    for (const file of given.words) files.push(await readFile(context, file));
+    const spend = textBudget();
+    for (const file of (await documentPaths(context, given)).paths)
+      files.push(await readFile(context, file, spend));
     const committed = async () => {
       const target = rpcTarget(await world.connect({ ...choice, ...where }), { ...world, signal: io.signal });
       return (await target.call('Group.InspectGroups', {})).Groups.map(({ Spec }) => Spec);
@@ -77,11 +81,13 @@ export const doctor: Command = {
 async function readFile(
   context: Context,
   file: string,
+  spend: (text: string) => void,
 ): Promise<
   | { readonly groups: readonly SpecDocument[] }
   | { readonly groups: readonly SpecDocument[]; readonly documents: number }
 > {
   const { text, file: name } = await readText(context, file);
+  spend(text);
   const { parseGroups, readTemplate } = context.world;
   const resources = resourcesOf(text);
   if (resources === undefined) return { groups: (await groupFile(parseGroups, text, name)).specs };

@@ -2,9 +2,12 @@ import type { Committed, Params } from '../../app/api-types.js';
 import { mapInFlight } from '../../core/base/in-flight.js';
 import { isJsonObject } from '../../core/base/json.js';
 import type { Command, CommandResult, Context, Given, Word } from '../command.js';
+import { RECURSIVE, skippedText } from '../document-paths.js';
 import { type GroupFile, placed } from '../documents.js';
+import { folderDrift, withDrift } from '../folder-drift.js';
 import { readGroupFiles } from '../group-files.js';
 import { namesFile } from '../names-file.js';
+import { CHANGED, changedOf, refuseUnsupported } from '../options/changed-option.js';
 import { MESSAGE, messageOf } from '../options/message-option.js';
 import { PRETEND, pretends } from '../options/pretend-option.js';
 import { markdownPlans, type PlannedGroup } from '../render/markdown-plan.js';
@@ -15,12 +18,12 @@ import { TIMEOUT, timeoutOf, waitForAll } from './group-wait.js';
 
 const FILE: Word = {
   name: 'FILE',
-  help: 'a config document in JSON or YAML, or a folder of them (without subfolders); - is standard input',
+  help: 'a config document in JSON or YAML, or a folder of them; - is standard input',
   several: true,
 };
 
 /** The parameters of a commit that its files do not hold. */
-type CommitOptions = Pick<Params<'Group.CommitGroups'>, 'IfRevision' | 'Message'>;
+type CommitOptions = Pick<Params<'Group.CommitGroups'>, 'IfRevision' | 'Message' | 'OnlyChanged' | 'Files'>;
 
 const YES = {
   flags: '-y, --yes',
@@ -30,14 +33,12 @@ const YES = {
 /** Says what committing the groups of the files would do. Changes nothing. */
 export async function pretend(
   context: Context,
-  files: readonly string[],
+  given: Given,
   options: CommitOptions = {},
 ): Promise<CommandResult & { readonly changed: boolean }> {
-  return plansResult(
-    await plansOf(context, await readGroupFiles(context, files), options),
-    'pretended',
-    context,
-  );
+  const written = await readGroupFiles(context, given);
+  const plans = await plansOf(context, written, { ...options, ...changedOf(context, given, written) });
+  return withDrift(plansResult(plans, 'pretended', context), await folderDrift(context, written));
 }
 
 async function plansOf(
@@ -47,7 +48,9 @@ async function plansOf(
 ): Promise<readonly Committed[]> {
   const target = await context.target();
   const { Groups } = await placed(written, () =>
-    target.call('Group.CommitGroups', { ...written.declares, ...options, Pretend: true }),
+    target
+      .call('Group.CommitGroups', { ...written.declares, ...options, Pretend: true })
+      .catch(refuseUnsupported),
   );
   return written.warned(Groups);
 }
@@ -55,16 +58,22 @@ async function plansOf(
 /** Commits every group of the files, or none. */
 async function commitFiles(
   context: Context,
-  files: readonly string[],
-  yes: boolean,
+  given: Given,
   options: CommitOptions = {},
 ): Promise<CommittedGroups> {
-  const written = await readGroupFiles(context, files);
+  const written = await readGroupFiles(context, given);
   // Standard input held the document, so it cannot be used for a prompt.
-  const asking = files.includes('-') ? { ...context, io: { ...context.io, interactive: false } } : context;
-  return commitGroups(asking, written, yes, options);
+  const asking = given.words.includes('-')
+    ? { ...context, io: { ...context.io, interactive: false } }
+    : context;
+  const committed = await commitGroups(asking, written, given.flag('yes'), {
+    ...options,
+    ...changedOf(context, given, written),
+  });
+  return given.flag('changed') ? withDrift(committed, await folderDrift(context, written)) : committed;
 }
 
+/** `ids`: the groups to wait for. */
 type CommittedGroups = CommandResult & { readonly ids: readonly string[] };
 
 /** Commits every group that was read, or none. */
@@ -80,11 +89,11 @@ export async function commitGroups(
       confirmLargeGrowth(asking, params, (growing) =>
         target.call('Group.CommitGroups', { ...written.declares, ...params, ...growing, ...options }),
       ),
-    ),
+    ).catch(refuseUnsupported),
   );
   return {
     ...plansResult(written.warned(Groups), 'committed', asking),
-    ids: Groups.map(({ ID }) => ID),
+    ids: Groups.filter(({ Changed }) => Changed || !options.OnlyChanged).map(({ ID }) => ID),
   };
 }
 
@@ -95,6 +104,8 @@ export const commit: Command = {
   words: [FILE],
   flags: [
     ...PRETEND,
+    CHANGED,
+    RECURSIVE,
     MESSAGE,
     YES,
     { flags: '--wait', help: 'then wait until every group in them is converged' },
@@ -103,21 +114,26 @@ export const commit: Command = {
   examples: [
     'holdfast group commit web.json',
     'holdfast group commit web.yaml --pretend',
-    'holdfast group commit groups/ -m "New image"',
+    'holdfast group commit groups/ --changed -m "New image"',
     'holdfast group commit web.yaml --wait --timeout 15m',
   ],
   exits: { 3: 'with `--wait`: the update failed or is paused', 4: 'with `--wait`: timed out' },
   run: async (context, given) => {
     const message = messageOf(given);
-    if (pretends(given)) return pretend(context, given.words, message);
-    const send = () => commitFiles(context, given.words, given.flag('yes'), message);
+    if (pretends(given)) return pretend(context, given, message);
+    const send = () => commitFiles(context, given, message);
     if (!given.flag('wait')) return send();
     const timeout = timeoutOf(given);
     const committed = await send();
     // The plan is printed first, so that the user can read it during the wait.
     if (!context.json) context.io.stdout.write(`${committed.text}\n`);
     const { ids } = committed;
-    const waited = await waitForAll(context, await context.target(), { ids, wanted: 'converged', timeout });
+    const waited = await waitForAll(context, await context.target(), {
+      ids,
+      wanted: 'converged',
+      timeout,
+      reportsAll: given.flag('changed'),
+    });
     const groups = isJsonObject(committed.json) ? committed.json : {};
     return { ...waited, json: { ...groups, waited: waited.json ?? null } };
   },
@@ -130,11 +146,11 @@ export const describeUpdate: Command = {
   name: 'describe-update',
   summary: 'show what committing a file would do, and change nothing',
   words: [FILE],
-  flags: [EXIT_CODE],
+  flags: [EXIT_CODE, RECURSIVE],
   examples: ['holdfast group describe-update web.json'],
   exits: CHANGES,
   run: async (context, given) => {
-    const result = await pretend(context, given.words);
+    const result = await pretend(context, given);
     return given.flag('exitCode') && result.changed ? { ...result, exitCode: 5 } : result;
   },
 };
@@ -148,6 +164,8 @@ export const diff: Command = {
   words: [FILE],
   flags: [
     EXIT_CODE,
+    CHANGED,
+    RECURSIVE,
     { flags: '--markdown', help: 'as a comment on a pull request, with the changed lines folded' },
   ],
   examples: [
@@ -157,26 +175,27 @@ export const diff: Command = {
   ],
   exits: CHANGES,
   run: async (context, given) => {
-    const written = await readGroupFiles(context, given.words);
-    const plans = await plansOf(context, written);
+    const written = await readGroupFiles(context, given);
+    const plans = await plansOf(context, written, changedOf(context, given, written));
     const target = await context.target();
     const markdown = given.flag('markdown');
     const paint = markdown ? (_: unknown, text: string) => text : context.paint;
     const groups = await mapInFlight(AT_ONCE, plans, async (plan): Promise<PlannedGroup> => {
       if (!plan.Changed) return { plan, lines: [] };
       const spec = written.specs.find(({ ID }) => ID === plan.ID);
-      const { before, after } = await specTexts(target, plan.ID, spec?.Properties ?? null);
+      const { before, after } = await specTexts(
+        target,
+        plan.ID,
+        spec?.Properties ?? null,
+        plan.KeepsAllocation,
+      );
       return { plan, lines: changedLines(before, after, paint) };
     });
-    const text = markdown
-      ? markdownPlans(groups)
-      : groups
-          .flatMap(({ plan, lines }) => [
-            plansResult([plan], 'pretended', context).text,
-            ...lines.map((line) => `  ${line}`),
-          ])
-          .join('\n');
-    const result = { ...plansResult(plans, 'pretended', context), text };
+    const drift = await folderDrift(context, written);
+    const details = new Map(groups.map(({ plan, lines }) => [plan.ID, lines]));
+    const plain = withDrift(plansResult(plans, 'pretended', context, details), drift);
+    const skipped = written.skippedFolders.length === 0 ? [] : [skippedText(written.skippedFolders)];
+    const result = markdown ? { ...plain, text: markdownPlans(groups, [...drift.notes, ...skipped]) } : plain;
     return given.flag('exitCode') && result.changed ? { ...result, exitCode: 5 } : result;
   },
 };
@@ -185,9 +204,10 @@ export const validate: Command = {
   name: 'validate',
   summary: 'check a file by schema and rules only; needs no target and no credentials',
   words: [FILE],
+  flags: [RECURSIVE],
   examples: ['holdfast group validate web.json'],
   run: async (context, given) => {
-    const { specs, warnings } = await readGroupFiles(context, given.words);
+    const { specs, warnings } = await readGroupFiles(context, given);
     const names = given.words.map((word) => (word === '-' ? 'standard input' : word));
     const ids = specs.map(({ ID }) => ID);
     const count = ids.length === 1 ? '1 group' : `${ids.length} groups`;
@@ -218,13 +238,13 @@ export const watch: Command = {
   words: [
     {
       name: 'FILE|ID',
-      help: 'a file, if it exists and no group has that name, or if it has a slash or ends with .json, .yaml or .yml; otherwise a group',
+      help: 'a file or folder, if it exists and no group has that name, or if it has a slash or ends with .json, .yaml or .yml; otherwise a group',
     },
   ],
-  flags: [YES],
+  flags: [YES, RECURSIVE],
   examples: ['holdfast group watch web.json', 'holdfast group watch web'],
   run: async (context: Context, given: Given) =>
     isFile(given.word(0)) || (await namesFile(context, given.word(0)))
-      ? commitFiles(context, given.words, given.flag('yes'))
+      ? commitFiles(context, given)
       : watchAgain(context, given.word(0)),
 };

@@ -2,6 +2,7 @@ import type { InstanceView } from '../../app/api-types.js';
 import { statusOf } from '../../app/state-views.js';
 import { camelDocument } from '../camel.js';
 import type { Command, CommandResult } from '../command.js';
+import { RECURSIVE } from '../document-paths.js';
 import { usage } from '../failure.js';
 import { keepShowing, WATCH } from '../keep-showing.js';
 import { namesFile } from '../names-file.js';
@@ -12,10 +13,11 @@ import { pretend } from './group-commit.js';
 export const describe: Command = {
   name: 'describe',
   summary: "show a group's state and instances, or the plan for a file",
-  words: [{ name: 'ID', help: 'the group; or a file, if it exists and no group has that name' }],
+  words: [{ name: 'ID', help: 'the group; or a file or folder, if it exists and no group has that name' }],
   flags: [
     { flags: '--unhealthy', help: 'only the instances that are not healthy, or not up to date' },
     WATCH,
+    RECURSIVE,
   ],
   examples: [
     'holdfast group describe web',
@@ -26,7 +28,7 @@ export const describe: Command = {
     if (await namesFile(context, given.word(0))) {
       if (given.flag('watch') || given.flag('unhealthy'))
         throw usage(`"${given.word(0)}" is a file; --watch and --unhealthy need the name of a group`);
-      return pretend(context, [given.word(0)]);
+      return pretend(context, given);
     }
     const target = await context.target();
     const look = async (): Promise<CommandResult> => {

@@ -1,11 +1,15 @@
-import type { Command, Context } from '../command.js';
-import { readText, signaturesOf } from '../documents.js';
+import type { Command, Context, SignText } from '../command.js';
+import { documentPaths, RECURSIVE } from '../document-paths.js';
+import { readDocumentText, signaturesOf, textBudget } from '../documents.js';
 import { Failure, usage } from '../failure.js';
+import { oneLine } from '../render/terminal-text.js';
 
 export const sign: Command = {
   name: 'sign',
   summary: 'sign a config document with your SSH key, beside the signatures of others',
-  words: [{ name: 'FILE', help: 'a config document in JSON or YAML; FILE.sig is written' }],
+  words: [
+    { name: 'FILE', help: 'a config document or a folder of them; FILE.sig is written', several: true },
+  ],
   flags: [
     { flags: '--key <file>', help: 'your key; default: the one in ~/.ssh or your agent that may sign' },
     {
@@ -13,6 +17,7 @@ export const sign: Command = {
       help: 'sign for the control plane of this name without contacting it; may be repeated',
       several: true,
     },
+    RECURSIVE,
   ],
   examples: [
     'holdfast group sign web.yaml',
@@ -20,44 +25,70 @@ export const sign: Command = {
     'holdfast group sign web.yaml --key ~/.ssh/id_ed25519',
   ],
   run: async (context, given) => {
-    const { world, io } = context;
-    const file = given.word(0);
-    if (file === '-') throw usage('signatures are stored beside a file: name one');
-    if (world.signText === undefined) throw new Failure('Missing', 'this build signs nothing');
-    const { text } = await readText(context, file);
-    const parsed = await world.parseGroups(text, file);
-    if ('issues' in parsed) throw usage(`"${file}" has mistakes: holdfast group validate ${file} names them`);
+    const { signText, parseGroups } = context.world;
+    if (given.words.includes('-')) throw usage('signatures are stored beside a file: name one');
+    if (signText === undefined) throw new Failure('Missing', 'this build signs nothing');
+    const { paths, hasFolder } = await documentPaths(context, given);
+    const spend = textBudget();
+    const documents = [];
+    for (const file of paths) {
+      const { text } = await readDocumentText(context, file);
+      spend(text);
+      if ('issues' in (await parseGroups(text, file)))
+        throw usage(`"${file}" has mistakes: holdfast group validate ${file} names them`);
+      documents.push({ file, text });
+    }
     const key = given.text('key');
-    const { planes, threshold, keys } = await askedFor(context, given.texts('for'), key);
-    // Loaded only here, as most commands sign nothing.
-    const [{ signatureNamespace }, { fittingSignatures }] = await Promise.all([
-      import('../../config/signing/document-signers.js'),
-      import('../../config/signing/fitting-signatures.js'),
-    ]);
-    const [own] = fittingSignatures(
-      text,
-      await world.signText({
-        text,
-        namespace: signatureNamespace(planes, world.clock.now()),
-        ...(key === undefined ? {} : { key }),
-        fingerprints: keys.map((it) => it.Key),
-      }),
-    );
-    if (own === undefined)
-      throw new Failure('NotSigned', `"${file}" changed while it was signed: sign again`);
-    const before = fittingSignatures(text, (await signaturesOf(context, file)) ?? '');
-    const all = [...before.filter((other) => other.key !== own.key), own];
-    await io.writeFile(`${file}.sig`, all.map(({ armored }) => `${armored}\n`).join(''));
-    const count = new Set(all.map((it) => it.key)).size;
-    const nameOf = (fingerprint: string) => keys.find((it) => it.Key === fingerprint)?.Name ?? fingerprint;
-    const missing = threshold - all.filter((it) => keys.some(({ Key }) => Key === it.key)).length;
-    const next = missing > 0 ? `it needs ${missing} more` : `next: holdfast group commit ${file}`;
+    const signer = { ...(await askedFor(context, given.texts('for'), key)), key, signText };
+    const results = [];
+    for (const document of documents) results.push(await signFile(context, document, signer));
+    const [only] = results;
+    if (only !== undefined && results.length === 1 && !hasFolder) return only;
     return {
-      text: `Signed ${file} for ${planes.join(', ')} as ${nameOf(own.key)}; ${file}.sig has ${count} ${count === 1 ? 'signature' : 'signatures'}, ${next}`,
-      json: { file, for: planes, key: own.key, signatures: count },
+      text: results.map(({ text }) => oneLine(text)).join('\n'),
+      json: { files: results.map(({ json }) => json) },
     };
   },
 };
+
+type Signer = Awaited<ReturnType<typeof askedFor>> & {
+  readonly key: string | undefined;
+  readonly signText: SignText;
+};
+
+async function signFile(
+  context: Context,
+  { file, text }: { readonly file: string; readonly text: string },
+  { planes, threshold, keys, key, signText }: Signer,
+) {
+  const { world, io } = context;
+  // Loaded only here, as most commands sign nothing.
+  const [{ signatureNamespace }, { fittingSignatures }] = await Promise.all([
+    import('../../config/signing/document-signers.js'),
+    import('../../config/signing/fitting-signatures.js'),
+  ]);
+  const [own] = fittingSignatures(
+    text,
+    await signText({
+      text,
+      namespace: signatureNamespace(planes, world.clock.now()),
+      ...(key === undefined ? {} : { key }),
+      fingerprints: keys.map((it) => it.Key),
+    }),
+  );
+  if (own === undefined) throw new Failure('NotSigned', `"${file}" changed while it was signed: sign again`);
+  const before = fittingSignatures(text, (await signaturesOf(context, file)) ?? '');
+  const all = [...before.filter((other) => other.key !== own.key), own];
+  await io.writeFile(`${file}.sig`, all.map(({ armored }) => `${armored}\n`).join(''));
+  const count = new Set(all.map((it) => it.key)).size;
+  const nameOf = (fingerprint: string) => keys.find((it) => it.Key === fingerprint)?.Name ?? fingerprint;
+  const missing = threshold - all.filter((it) => keys.some(({ Key }) => Key === it.key)).length;
+  const next = missing > 0 ? `it needs ${missing} more` : `next: holdfast group commit ${file}`;
+  return {
+    text: `Signed ${file} for ${planes.join(', ')} as ${nameOf(own.key)}; ${file}.sig has ${count} ${count === 1 ? 'signature' : 'signatures'}, ${next}`,
+    json: { file, for: planes, key: own.key, signatures: count },
+  };
+}
 
 /** The control planes to sign for, and their signers. With `--for` and `--key`, no control plane is contacted. */
 const askedFor = async (context: Context, names: readonly string[], key: string | undefined) => {

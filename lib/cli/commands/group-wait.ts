@@ -83,18 +83,44 @@ export function timeoutOf(given: Given): number {
   return timeout;
 }
 
-/** Waits for the groups in sequence, with one shared timeout, and stops at the first failure. */
+/** Waits for the groups in sequence, with one shared timeout, and stops at the first failure unless `reportsAll` is set. */
 export async function waitForAll(
   context: Context,
   target: Target,
-  { ids, ...wish }: Omit<Wish, 'id'> & { readonly ids: readonly string[] },
+  {
+    ids,
+    reportsAll,
+    ...wish
+  }: Omit<Wish, 'id'> & { readonly ids: readonly string[]; readonly reportsAll?: boolean },
 ): Promise<CommandResult> {
-  const until = context.world.clock.now() + wish.timeout;
+  const began = context.world.clock.now();
+  const until = began + wish.timeout;
   const results: CommandResult[] = [];
+  const failures: Failure[] = [];
   for (const id of ids) {
     const timeout = Math.max(0, until - context.world.clock.now());
-    results.push(await waitFor(context, target, { ...wish, id, timeout }));
+    const isLate = failures.some(({ exitCode }) => exitCode === 4);
+    try {
+      results.push(
+        await waitFor(context, target, {
+          ...wish,
+          id,
+          timeout,
+          ...(isLate && { timeout: wish.timeout, began }),
+        }),
+      );
+    } catch (error) {
+      if (!reportsAll || !(error instanceof Failure) || ![3, 4].includes(error.exitCode)) throw error;
+      failures.push(error);
+    }
   }
+  // A failed update matters more than a timeout.
+  const [worst] = failures.toSorted((a, b) => a.exitCode - b.exitCode);
+  if (worst !== undefined)
+    throw new Failure(worst.code, failures.map(({ message }) => message).join('; '), {
+      exitCode: worst.exitCode,
+      text: [...results, ...failures].map(({ text }) => text).join('\n'),
+    });
   const [only] = results;
   if (only !== undefined && results.length === 1) return only;
   return {
@@ -107,17 +133,19 @@ interface Wish {
   readonly id: string;
   readonly wanted: 'converged' | 'destroyed';
   readonly timeout: number;
+  /** The start of a shared wait that has timed out. The group's last status then decides. */
+  readonly began?: number;
 }
 
 async function waitFor(context: Context, target: Target, wish: Wish): Promise<CommandResult> {
   const { clock } = context.world;
   const { id, wanted } = wish;
-  const began = clock.now();
+  const began = wish.began ?? clock.now();
   const progress = startProgress(context.io, context.quiet);
   let seen: GroupView | undefined;
-  let heardAt = began;
+  let heardAt = clock.now();
   // A status that is a minute old must not end the wait, so the first request asks for a fresh observation.
-  let asked = wanted === 'destroyed';
+  let asked = wanted === 'destroyed' || wish.began !== undefined;
   try {
     for (;;) {
       let look = await lookAt(target, { ID: id, ...(asked ? {} : { Fresh: true }) }, seen !== undefined);

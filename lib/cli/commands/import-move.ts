@@ -16,8 +16,9 @@ import { unlessRefused } from '../asg/unless-refused.js';
 import { countedOf, groupOf } from '../asg/waiting.js';
 import type { Command, Context } from '../command.js';
 import { confirm } from '../confirm.js';
-import { readGroups } from '../documents.js';
+import { RECURSIVE } from '../document-paths.js';
 import { usage } from '../failure.js';
+import { readGroupFiles } from '../group-files.js';
 import { sendConfirmed } from '../send-confirmed.js';
 import { onAws } from '../target/on-aws.js';
 
@@ -34,6 +35,7 @@ export const move: Command = {
       help: `how many may be out of service at once, up to ${MOST_AT_ONCE}; MaxUnavailable unless given`,
     },
     YES,
+    RECURSIVE,
   ],
   examples: [
     'holdfast import move web-asg web.yaml',
@@ -41,7 +43,7 @@ export const move: Command = {
   ],
   run: async (context, given) => {
     const name = given.word(0);
-    const { specs } = await readGroups(context, given.word(1));
+    const { specs } = await readGroupFiles(context, given, [given.word(1)]);
     const [spec, another] = specs;
     if (spec === undefined || another !== undefined)
       throw usage(

@@ -1,4 +1,5 @@
 import type { Committed } from '../../app/api-types.js';
+import { skippedLines } from './plan.js';
 
 /** One group of a file: what committing it would do, and the lines of its spec that change. */
 export interface PlannedGroup {
@@ -11,13 +12,17 @@ export interface PlannedGroup {
 const LONGEST = 60_000;
 
 /** Formats plans as a comment on a pull request or merge request, with the spec diffs collapsed. */
-export function markdownPlans(groups: readonly PlannedGroup[]): string {
+export function markdownPlans(groups: readonly PlannedGroup[], notes: readonly string[] = []): string {
   const changed = groups.filter(({ plan }) => plan.Changed);
   const unchanged = groups.filter(({ plan }) => !plan.Changed).map(({ plan }) => code(plan.ID));
   const head = [
     `### Holdfast: ${changed.length === 0 ? 'nothing changes' : `${changed.length} of ${groups.length} groups change`}`,
   ];
-  const rest = unchanged.length === 0 ? [] : [`Unchanged: ${unchanged.join(', ')}`];
+  const remarks = [...notes, ...skippedLines(groups.map(({ plan }) => plan))];
+  const rest = [
+    ...(remarks.length === 0 ? [] : [fenced('text', remarks)]),
+    ...(unchanged.length === 0 ? [] : [`Unchanged: ${unchanged.join(', ')}`]),
+  ];
   const whole = [...head, ...changed.map((it) => section(it, true)), ...rest].join('\n\n');
   if (whole.length <= LONGEST) return whole;
   const short = [...head, ...changed.map((it) => section(it, false)), ...rest].join('\n\n');

@@ -1,6 +1,8 @@
 import type { Committed } from '../../app/api-types.js';
+import { plural } from '../../core/text/plural.js';
 import { camelDocument } from '../camel.js';
 import type { CommandResult, Context } from '../command.js';
+import { oneLine } from './terminal-text.js';
 
 /** A plan's text repeats its warnings, for clients that show nothing else. */
 export const withoutWarnings = ({
@@ -28,13 +30,35 @@ const planLines = (
   return [said, ...more.map((line) => `  ${line}`), ...warningLines(Warnings, context)];
 };
 
-/** The plan of each group, whether committed or pretended. */
+/** Counts the groups that `--changed` skipped, and names those that differ from their files or have warnings. */
+export const skippedLines = (groups: readonly Committed[]): readonly string[] => {
+  const skipped = groups.filter(({ Skipped }) => Skipped);
+  if (skipped.length === 0) return [];
+  return [
+    `Skipped ${plural(skipped.length, 'group whose document has', 'groups whose documents have')} not changed`,
+    ...skipped.flatMap(({ ID, Differs, Warnings }) => [
+      ...(Differs === undefined ? [] : [`  ${ID} differs from its file: ${Differs}`]),
+      ...Warnings.map((warning) => `  ${ID}: warning: ${warning}`),
+    ]),
+  ].map(oneLine);
+};
+
+/** The plan of each group, whether committed or pretended. `details` has further lines for some groups. */
 export const plansResult = (
   groups: readonly Committed[],
   how: 'committed' | 'pretended',
   context: Pick<Context, 'paint'>,
+  details?: ReadonlyMap<string, readonly string[]>,
 ): CommandResult & { readonly changed: boolean } => ({
-  text: groups.flatMap((group) => planLines(group, how, context)).join('\n'),
+  text: [
+    ...groups
+      .filter(({ Skipped }) => !Skipped)
+      .flatMap((group) => [
+        ...planLines(group, how, context),
+        ...(details?.get(group.ID) ?? []).map((line) => `  ${line}`),
+      ]),
+    ...skippedLines(groups),
+  ].join('\n'),
   json: { groups: groups.map(camelDocument) },
   changed: groups.some(({ Changed }) => Changed),
 });

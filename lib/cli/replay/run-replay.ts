@@ -8,8 +8,9 @@ import { plural } from '../../core/text/plural.js';
 import { quoted } from '../../core/text/schema-issues.js';
 import { flavorRegistry } from '../../flavors/index.js';
 import type { CommandResult, Context, Given } from '../command.js';
-import { readBytes, readGroups } from '../documents.js';
+import { readBytes } from '../documents.js';
 import { Failure, usage } from '../failure.js';
+import { readGroupFiles } from '../group-files.js';
 import { durationText } from '../render/time.js';
 import type { DecimalMark } from './csv-numbers.js';
 import { periodOf } from './csv-units.js';
@@ -28,7 +29,7 @@ export async function runReplay(context: Context, given: Given): Promise<Command
   const from = given.text('scoreFrom') ?? '0';
   if (!/^\d{1,9}$/.test(from))
     throw usage(`--score-from must be a number of minutes such as 1440, not ${quoted(from)}`);
-  const { document, spec } = chosenGroup((await readGroups(context, file)).specs, given.text('group'));
+  const { document, spec } = chosenGroup((await readGroupFiles(context, given)).specs, given.text('group'));
   const capacities = capacitiesOf(given.texts('capacity'), spec);
   const { notes, sources, ...loaded } =
     load === undefined
