@@ -45,6 +45,8 @@ export const hooked = (store: GroupStore, hook: StoreHook): GroupStore => ({
   putFleet: (...given) => hook('putFleet', () => store.putFleet(...given)),
   putEvacuation: (...given) => hook('putEvacuation', () => store.putEvacuation(...given)),
   putShortages: (...given) => hook('putShortages', () => store.putShortages(...given)),
+  checkLog: (...given) => hook('checkLog', () => store.checkLog(...given)),
+  putCheckLog: (...given) => hook('putCheckLog', () => store.putCheckLog(...given)),
   seenAt: (...given) => hook('seenAt', () => store.seenAt(...given)),
   sweepFailure: (...given) => hook('sweepFailure', () => store.sweepFailure(...given)),
   putSeenAt: (...given) => hook('putSeenAt', () => store.putSeenAt(...given)),

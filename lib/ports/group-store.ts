@@ -2,6 +2,7 @@ import type { Actor } from '../core/access/actor.js';
 import type { Admission, Trust } from '../core/access/signature.js';
 import type { GroupId, InstanceId, Instant, LaunchHash, SpecHash } from '../core/base/ids.js';
 import type { RateLimit } from '../core/base/rate-limit.js';
+import type { CheckLog } from '../core/group/check-log.js';
 import type { Evacuation } from '../core/group/evacuation.js';
 import type { GroupChange, RevisionChange } from '../core/group/group-change.js';
 import type { GroupEvent } from '../core/group/group-event.js';
@@ -257,6 +258,10 @@ export interface GroupStore extends FailureStore {
   putEvacuation(zone: string, evacuation: Evacuation | undefined): Promise<void>;
   /** Replaces the list. */
   putShortages(shortages: readonly Shortage[]): Promise<void>;
+  /** The pending health checks and the age of each group's health; empty before the first write. */
+  checkLog(): Promise<CheckLog>;
+  /** Replaces the log. It needs no guard: a lost write delays the results by one sweep. */
+  putCheckLog(log: CheckLog): Promise<void>;
   /** When EC2 last showed the whole fleet; `undefined` before the first time. */
   seenAt(): Promise<Instant | undefined>;
   /** Replaces both the time and the failure. */

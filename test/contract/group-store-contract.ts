@@ -336,6 +336,17 @@ export function groupStoreContract(name: string, makeWorld: () => Promise<StoreW
         expect(await store.seenAt()).toBe(NEW_YEAR);
       });
 
+      test('it replaces the log of health checks, which is empty at first', async () => {
+        expect(await store.checkLog()).toEqual({ groups: [] });
+        const check = { sentAt: NEW_YEAR, pending: { config: 'abc', commands: [[{ command: 'one' }]] } };
+        const log = { groups: [{ id: sampleGroup().id, check }] };
+        await store.putCheckLog(log);
+        await store.putSeenAt(NEW_YEAR);
+        expect(await store.checkLog()).toEqual(log);
+        await store.putCheckLog({ groups: [] });
+        expect(await store.checkLog()).toEqual({ groups: [] });
+      });
+
       test("it keeps a sweep's failure until the fleet is seen again", async () => {
         const failure = { at: NEW_YEAR + 1, kind: 'unanswered', why: 'Unavailable' } as const;
         await store.putSeenAt(NEW_YEAR, failure);

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ConflictError, NewerSchemaError } from '../../lib/core/base/errors.js';
 import type { GroupId, Instant } from '../../lib/core/base/ids.js';
 import { placesOf } from '../../lib/core/base/rate-limit.js';
+import type { CheckLog } from '../../lib/core/group/check-log.js';
 import { isShared } from '../../lib/core/group/fields.js';
 import type { GroupEvent } from '../../lib/core/group/group-event.js';
 import type { GroupRecord } from '../../lib/core/group/group-record.js';
@@ -57,6 +58,7 @@ export interface MemoryTable {
   readonly lines: Map<string, number>;
   trust?: StoredTrust;
   fleet: Versioned<FleetRecord> | undefined;
+  checkLog?: CheckLog;
   seenAt: Instant | undefined;
   sweepFailure?: SweepFailure | undefined;
 }
@@ -339,6 +341,10 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
         : {};
       const value = { ...rest, ...(shortages.length === 0 ? {} : { shortages }) };
       table.fleet = frozenCopy({ schemaVersion: known, value });
+    },
+    checkLog: async () => table.checkLog ?? { groups: [] },
+    putCheckLog: async (log) => {
+      table.checkLog = frozenCopy(log);
     },
     seenAt: async () => table.seenAt,
     putSeenAt: async (at, failure) => {

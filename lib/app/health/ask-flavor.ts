@@ -1,35 +1,19 @@
 import type { InstanceId, Instant } from '../../core/base/ids.js';
-import { chunks } from '../../core/base/in-flight.js';
 import type { EndingCertificate } from '../../core/cluster/certificate.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { CurrentMembers } from '../../core/cluster/current-members.js';
+import type { Unread } from '../../core/group/check-log.js';
 import { type HealthReport, type InstanceRecord, isUp } from '../../core/member/instance.js';
 import { hasOnlyFailedChecks, wasLastHealthy } from '../../core/member/standing.js';
 import { withUnstartedCheck } from '../../core/member/unstarted-checks.js';
 import type { Pins, Revision } from '../../core/spec/group-spec.js';
-import type {
-  Flavor,
-  FlavorContext,
-  FlavorMember,
-  NodeOutput,
-  Probe,
-  ProbeAnswer,
-} from '../../ports/flavor.js';
-import type { NodeAnswer } from '../../ports/node-shell.js';
+import type { Flavor, FlavorContext, FlavorMember, Probe, ProbeAnswer } from '../../ports/flavor.js';
 import type { Runtime } from '../runtime.js';
 import { endingCertificates } from './ending-certificates.js';
 import { type NodeNotes, nodeNotes } from './node-notes.js';
-import { isNoAnswer, readAnswers, startCommand } from './start-command.js';
+import { type Gaps, runProbe } from './run-probe.js';
 
 export type Asking = Pick<Runtime, 'instances' | 'shell' | 'clock' | 'stack' | 'clusters' | 'plugins'>;
-
-/** The wait for a command on nodes; late ones are left out (test/README.md#tests-of-the-protocol). */
-const MAX_WAIT_MS = 10_000;
-const POLL_MS = 500;
-/** How many speakers are queried at once: one answer is enough, but a command is sometimes lost. */
-export const MOST_QUERIED_NODES = 3;
-/** SendCommand's limit. */
-export const MOST_TARGETS = 50;
 
 /** A flavor's verdict on one health check. */
 export interface FlavorAnswers {
@@ -42,7 +26,7 @@ export interface FlavorAnswers {
   readonly notes: NodeNotes;
 }
 
-/** Runs one health check for many members. If it cannot be run, all of them are unknown. */
+/** Runs one health check for many members. If a call fails, they are unknown with its error. */
 export const askFlavor = async (
   runtime: Asking,
   flavor: Flavor,
@@ -52,44 +36,56 @@ export const askFlavor = async (
 ): Promise<FlavorAnswers> => {
   const { properties } = revision.spec.flavor;
   const context = { ...flavorContext(runtime, revision), current };
-  try {
-    const unheard = new Set<InstanceId>();
-    const answer = await answerTo(runtime, flavor.probe(properties, context, members), members, unheard);
-    const cluster = flavor.members(properties, context, answer, members);
-    const reports = withUnheard(flavor.judge(properties, context, members, answer), unheard);
-    const errors = agentErrors(answer);
+  const ids = members.map(({ id }) => id);
+  const { answer, ...gaps } = await runProbe(runtime, flavor.probe(properties, context, members), ids);
+  const [failure] = gaps.unasked.size === ids.length ? gaps.unasked.values() : [];
+  // Members of a quorum are judged by each other's answers, so a part of a check proves nothing.
+  if (failure !== undefined && revision.quorum !== undefined) {
+    const report = unaskedReport(failure);
     return {
-      reports: errors.size === 0 ? reports : withAgentErrors(reports, errors, members, runtime.clock.now()),
-      ...(cluster === undefined ? {} : { cluster: withAgentError(cluster, errors) }),
-      answered: answeredBy(answer),
-      ending: endingCertificates(answer),
-      notes: nodeNotes(answer),
-    };
-  } catch (error) {
-    if (!isNoAnswer(error)) throw error;
-    const reason = `health check could not run: ${error instanceof Error ? error.message : error}`;
-    const report: HealthReport = { health: 'unknown', reason, unanswered: true };
-    return {
-      reports: new Map(members.map((member) => [member.id, report])),
-      ...(revision.quorum === undefined ? {} : { cluster: { kind: 'unreadable', reason } }),
+      reports: new Map(ids.map((id) => [id, report])),
+      cluster: { kind: 'unreadable', reason: report.reason },
       answered: new Set(),
       ending: [],
       notes: new Map(),
     };
   }
+  const cluster = failure === undefined ? flavor.members(properties, context, answer, members) : undefined;
+  const verdicts = [...flavor.judge(properties, context, members, answer)];
+  const reports = new Map(
+    verdicts.map(([id, report]) => [id, withGaps(id, report, gaps, failure !== undefined)]),
+  );
+  const errors = agentErrors(answer);
+  return {
+    reports: errors.size === 0 ? reports : withAgentErrors(reports, errors, members, runtime.clock.now()),
+    ...(cluster === undefined ? {} : { cluster: withAgentError(cluster, errors) }),
+    answered: answeredBy(answer),
+    ending: endingCertificates(answer),
+    notes: nodeNotes(answer),
+  };
 };
 
-/** A command lost on its way to an Online node says nothing about the instance, whatever its flavor. */
-const withUnheard = (
-  reports: FlavorAnswers['reports'],
-  unheard: ReadonlySet<InstanceId>,
-): FlavorAnswers['reports'] =>
-  new Map(
-    [...reports].map(([id, report]) => [
-      id,
-      report.health === 'unknown' && unheard.has(id) ? { ...report, unanswered: true } : report,
-    ]),
-  );
+const unaskedReport = ({ why, throttled }: Unread): HealthReport => ({
+  health: 'unknown',
+  reason: `health check could not run: ${why}`,
+  unanswered: true,
+  unasked: throttled ? 'throttled' : 'failed',
+});
+
+/**
+ * A command that was lost on its way to an Online node says nothing about the instance, whatever its flavor. If a part of the check
+ * has failed for all, only a failure of another part counts, such as an impaired status check.
+ */
+const withGaps = (id: InstanceId, report: HealthReport, gaps: Gaps, hasFailed: boolean): HealthReport => {
+  if (report.health === 'unhealthy' || (report.health === 'healthy' && !hasFailed)) return report;
+  const unasked = gaps.unasked.get(id);
+  if (unasked !== undefined) return unaskedReport(unasked);
+  return {
+    ...report,
+    ...(gaps.unheard.has(id) && { unanswered: true }),
+    ...(gaps.unreached.has(id) && { unreached: true }),
+  };
+};
 
 const agentErrors = (answer: ProbeAnswer): ReadonlyMap<InstanceId, string> => {
   if (answer.kind === 'several') return new Map(answer.answers.flatMap((one) => [...agentErrors(one)]));
@@ -142,69 +138,6 @@ export const flavorContext = (
   ...(pins?.prepared === undefined ? {} : { prepared: pins.prepared }),
 });
 
-/** Runs the probe. Adds to `unheard` the members whose command was sent but returned nothing. */
-const answerTo = async (
-  runtime: Asking,
-  probe: Probe,
-  members: readonly FlavorMember[],
-  unheard: Set<InstanceId>,
-): Promise<ProbeAnswer> => {
-  if (probe.kind === 'several') {
-    const answers: ProbeAnswer[] = [];
-    for (const one of probe.probes) answers.push(await answerTo(runtime, one, members, unheard));
-    return { kind: 'several', answers };
-  }
-  if (probe.kind === 'plugin') return askPlugin(runtime, probe);
-  const ids = members.map((member) => member.id);
-  if (probe.kind === 'status-checks')
-    return { kind: 'status-checks', checks: await runtime.instances.statusChecks(ids) };
-  const asked = await nodesToAsk(runtime, probe, ids);
-  const started = await Promise.all(
-    chunks(asked, MOST_TARGETS).map((some) => startCommand(runtime.shell, some, probe.command)),
-  );
-  const byInstance = new Map<InstanceId, NodeOutput>();
-  const unstarted = new Map<InstanceId, string>();
-  for (const { command, targets } of started.flatMap((one) => one ?? []))
-    for (const [id, answer] of await finished(runtime, command, targets)) {
-      if (answer.kind === 'done') byInstance.set(id, answer.output);
-      else if (answer.kind === 'failed' && answer.unstarted) unstarted.set(id, answer.reason);
-    }
-  const lost = asked.filter((id) => !byInstance.has(id));
-  if (probe.kind === 'each') for (const id of lost) unheard.add(id);
-  else if (lost.length > 0 && byInstance.size === 0) for (const id of ids) unheard.add(id);
-  return { kind: 'output', byInstance, unstarted };
-};
-
-/** The probe's target nodes that are Online in Systems Manager: any other would fail the whole command. */
-export const nodesToAsk = async (
-  { shell, clusters }: Pick<Asking, 'shell' | 'clusters'>,
-  probe: Extract<Probe, { kind: 'each' | 'speakers' }>,
-  ids: readonly InstanceId[],
-): Promise<readonly InstanceId[]> => {
-  const wanted = probe.kind === 'each' ? ids : await clusters.speakers(probe.speakers.path);
-  const online = wanted.length === 0 ? new Set<InstanceId>() : await shell.online(wanted);
-  const here = wanted.filter((id) => online.has(id));
-  return probe.kind === 'each' ? here : here.slice(0, MOST_QUERIED_NODES);
-};
-
-const finished = async (
-  { shell, clock }: Pick<Asking, 'shell' | 'clock'>,
-  command: string,
-  targets: readonly InstanceId[],
-): Promise<ReadonlyMap<InstanceId, NodeAnswer>> => {
-  const byInstance = new Map<InstanceId, NodeAnswer>();
-  const running = new Set(targets);
-  for (const start = clock.now(); ; ) {
-    for (const [id, read] of await readAnswers(shell, command, [...running])) {
-      if (read.kind === 'running') continue;
-      byInstance.set(id, read);
-      running.delete(id);
-    }
-    if (running.size === 0 || clock.now() + POLL_MS > start + MAX_WAIT_MS) return byInstance;
-    await clock.sleep(POLL_MS);
-  }
-};
-
 /** Whether the flavor's health check needs more than EC2's status checks. */
 export const asksNodes = (
   { flavors, ...runtime }: Pick<Runtime, 'flavors' | 'stack' | 'secretsKey'>,
@@ -232,20 +165,3 @@ export const asMemberOf =
     ...(record.logicalId === undefined ? {} : { logicalId: record.logicalId }),
     ...(record.privateIp === undefined ? {} : { privateIp: record.privateIp }),
   });
-
-export type PluginProbe = Extract<Probe, { kind: 'plugin' }>;
-
-/** Calls a flavor plugin's health check. A failed call counts as no answer, and never terminates an instance. */
-export const askPlugin = async (
-  { plugins }: Pick<Runtime, 'plugins'>,
-  { flavor, instances }: PluginProbe,
-): Promise<ProbeAnswer> => {
-  if (instances.length === 0) return { kind: 'plugin', reports: new Map() };
-  try {
-    return { kind: 'plugin', reports: await plugins.healthy(flavor, instances) };
-  } catch (error) {
-    if (!isNoAnswer(error)) throw error;
-    const silence = `health check could not run: ${error instanceof Error ? error.message : error}`;
-    return { kind: 'plugin', reports: new Map(), silence };
-  }
-};

@@ -149,7 +149,13 @@ const targetGroupReport = (
 ): HealthReport | undefined => {
   const name = targetGroupName(arn);
   const unknown = (reason: string): HealthReport => ({ health: 'unknown', reason, unanswered: true });
-  if (sight.kind !== 'read') return unknown(`target group ${name}: ${sight.reason}`);
+  if (sight.kind !== 'read') {
+    const unasked = sight.throttled ? 'throttled' : 'failed';
+    return {
+      ...unknown(`target group ${name}: ${sight.reason}`),
+      ...(sight.kind === 'unreadable' && { unasked }),
+    };
+  }
   const { state, reason } = sight.health.get(id) ?? ABSENT;
   const why = reason === '' ? '' : ` (${reason})`;
   switch (state) {

@@ -1,11 +1,12 @@
-import { isTransient, NotFoundError } from '../../core/base/errors.js';
+import { NotFoundError } from '../../core/base/errors.js';
 import type { InstanceId } from '../../core/base/ids.js';
+import { unreadBy } from '../../core/group/check-log.js';
 import type { TargetGroups, TargetHealth } from '../../ports/target-groups.js';
 
-/** The result of reading one target group. `missing`: the ARN does not exist. `unreadable`: the call failed transiently. */
+/** The result of reading one target group. `missing`: the ARN does not exist. `unreadable`: the call failed. */
 export type TargetGroupSight =
   | { readonly kind: 'read'; readonly health: ReadonlyMap<InstanceId, TargetHealth> }
-  | { readonly kind: 'missing' | 'unreadable'; readonly reason: string };
+  | { readonly kind: 'missing' | 'unreadable'; readonly reason: string; readonly throttled?: true };
 
 export type TargetGroupSights = ReadonlyMap<string, TargetGroupSight>;
 
@@ -20,7 +21,7 @@ export const readTargetGroups = async (
   const wanted = [...new Set(arns)];
   for (let from = 0; from < wanted.length; from += AT_ONCE) {
     const some = wanted.slice(from, from + AT_ONCE);
-    const seen = await Promise.all(some.map((arn) => readOne(targetGroups, arn)));
+    const seen = await Promise.all(some.map((arn) => readTargetGroup(targetGroups, arn)));
     some.forEach((arn, index) => {
       const sight = seen[index];
       if (sight !== undefined) sights.set(arn, sight);
@@ -29,13 +30,13 @@ export const readTargetGroups = async (
   return sights;
 };
 
-const readOne = async (targetGroups: TargetGroups, arn: string): Promise<TargetGroupSight> => {
+export const readTargetGroup = async (targetGroups: TargetGroups, arn: string): Promise<TargetGroupSight> => {
   try {
     return { kind: 'read', health: await targetGroups.health(arn) };
   } catch (error) {
     if (error instanceof NotFoundError) return { kind: 'missing', reason: error.message };
-    if (isTransient(error)) return { kind: 'unreadable', reason: error.message };
-    throw error;
+    const { why: reason, ...how } = unreadBy(error);
+    return { kind: 'unreadable', reason, ...how };
   }
 };
 

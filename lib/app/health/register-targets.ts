@@ -1,5 +1,5 @@
-import { isTransient, NotFoundError } from '../../core/base/errors.js';
 import type { InstanceId, Instant } from '../../core/base/ids.js';
+import { unreadBy } from '../../core/group/check-log.js';
 import { freezeInForce } from '../../core/group/freeze.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import { terminatingInstances } from '../../core/group/order.js';
@@ -90,9 +90,8 @@ const registerOne = async (
   try {
     return await runtime.targetGroups.register(arn, ids);
   } catch (error) {
-    const known = error instanceof NotFoundError || isTransient(error);
-    if (!known) throw error;
-    return new Map(ids.map((id) => [id, error.message]));
+    const { why } = unreadBy(error);
+    return new Map(ids.map((id) => [id, why]));
   }
 };
 

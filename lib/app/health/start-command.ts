@@ -3,6 +3,9 @@ import type { InstanceId } from '../../core/base/ids.js';
 import type { NodeCommand } from '../../ports/flavor.js';
 import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 
+/** SendCommand's limit. */
+export const MOST_TARGETS = 50;
+
 export interface Started {
   readonly command: string;
   readonly targets: readonly InstanceId[];
@@ -10,11 +13,13 @@ export interface Started {
 
 /**
  * Starts a command on the nodes that accept it, since one refusal fails the call for all. `undefined` when none accepts it.
+ * Adds to `denied` the nodes that a policy excludes.
  */
 export const startCommand = async (
   shell: NodeShell,
   nodes: readonly InstanceId[],
   command: NodeCommand,
+  denied: Map<InstanceId, Error>,
 ): Promise<Started | undefined> => {
   for (let targets = nodes; targets.length > 0; ) {
     try {
@@ -23,24 +28,24 @@ export const startCommand = async (
       if (!(error instanceof NodesRefusedError)) throw error;
       const rest = targets.filter((id) => !error.nodes.includes(id));
       if (rest.length === targets.length) throw error;
+      if (error.denied) for (const id of targets) if (!rest.includes(id)) denied.set(id, error);
       targets = rest;
     }
   }
   return undefined;
 };
 
-/** Up to this many nodes are read one by one, more at fifty per call: GetCommandInvocation is throttled at an undocumented rate. */
-const FEW = 5;
-
-/** The nodes' answers so far, with full output. A node that is missing has not begun. */
+/** Reads the nodes' answers so far with one call, unless an output is truncated. A node that is missing has not begun. */
 export const readAnswers = async (
   shell: NodeShell,
   command: string,
   nodes: readonly InstanceId[],
-): Promise<ReadonlyMap<InstanceId, NodeAnswer>> =>
-  nodes.length > FEW
-    ? shell.readAll(command, nodes)
-    : new Map(await Promise.all(nodes.map(async (id) => [id, await shell.read(command, id)] as const)));
+): Promise<ReadonlyMap<InstanceId, NodeAnswer>> => {
+  const [only] = nodes;
+  return only !== undefined && nodes.length === 1
+    ? new Map([[only, await shell.read(command, only)]])
+    : shell.readAll(command, nodes);
+};
 
 /** Whether an error says nothing about the nodes, so that a later attempt may get an answer. */
 export const isNoAnswer = (error: unknown): boolean =>

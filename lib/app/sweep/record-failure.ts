@@ -7,8 +7,13 @@ import type { Runtime } from '../runtime.js';
 const LONGEST_ERROR = 300;
 
 /** Stores EC2's error for `status`. If no sweep has ever read EC2, the outage counts from now. */
-export const recordFailure = async ({ store }: Runtime, error: unknown, now: Instant): Promise<void> =>
-  store.putSeenAt((await store.seenAt()) ?? now, { at: now, ...classOf(error) });
+export const recordFailure = async (
+  { store }: Runtime,
+  error: unknown,
+  now: Instant,
+  onlyStatusChecks: true | undefined,
+): Promise<void> =>
+  store.putSeenAt((await store.seenAt()) ?? now, { at: now, ...classOf(error), onlyStatusChecks });
 
 const classOf = (error: unknown): Omit<SweepFailure, 'at'> => {
   if (error instanceof ThrottledError)

@@ -1,176 +1,107 @@
-import type { ConfigHash, GroupId, InstanceId } from '../../core/base/ids.js';
-import { logicalId } from '../../core/base/ids.js';
-import type { CertificateNews } from '../../core/cluster/certificate.js';
-import type { ClusterView } from '../../core/cluster/cluster.js';
-import type { DiskFault } from '../../core/cluster/disk-fault.js';
-import type { InstanceDescription } from '../../core/member/instance.js';
-import { CONFIG_HASH_TAG, LOGICAL_ID_TAG } from '../../core/member/tags.js';
-import type { Revision } from '../../core/spec/group-spec.js';
-import type { Flavor, FlavorMember, NodeOutput, Probe, ProbeAnswer } from '../../ports/flavor.js';
-import type { GroupSummary } from '../../ports/group-store.js';
-import { answeredBy, flavorContext } from '../health/ask-flavor.js';
-import { endingCertificates } from '../health/ending-certificates.js';
-import { diskFaultIn, nodeNotes } from '../health/node-notes.js';
+import type { GroupId } from '../../core/base/ids.js';
+import { type NodeCheck, unreadBy } from '../../core/group/check-log.js';
+import { SWEEP_MS } from '../../ports/outbox.js';
+import { pacedShell } from '../health/paced-shell.js';
+import type { GroupProbe } from './group-probe.js';
+import { checkReader, type NodeAnswers } from './read-checks.js';
+import { checkSender, type DueCheck } from './send-checks.js';
 import {
-  type Outputs,
-  questionKey,
-  readQuestions,
-  type Sent,
-  sendQuestions,
-} from '../health/node-questions.js';
-import { isNoAnswer } from '../health/start-command.js';
-import { loadRevision } from '../load-revision.js';
-import type { Runtime } from '../runtime.js';
-import { type PluginAnswers, sweepPlugins } from './sweep-plugins.js';
+  inTime,
+  intervalMs,
+  isolated,
+  isProbeTime,
+  paceOf,
+  type Reading,
+  type SweepRun,
+} from './sweep-run.js';
 
-type NodeRuntime = Pick<
-  Runtime,
-  'clock' | 'clusters' | 'flavors' | 'log' | 'parser' | 'plugins' | 'shell' | 'stack' | 'store'
->;
-
-/** The results of the node checks of one group. */
-export interface NodeAnswers {
-  /** Unhealthy, or unknown in two consecutive sweeps: a single command is occasionally lost. */
-  readonly amiss: readonly InstanceId[];
-  readonly healthy: ReadonlySet<InstanceId>;
-  readonly certificates: CertificateNews;
-  /** An entry for each member of a quorum that answered. */
-  readonly disks: readonly (readonly [InstanceId, DiskFault | undefined])[];
-  readonly cluster: ClusterView | undefined;
+/** One group's turn. Neither promise rejects. */
+export interface NodeTurn {
+  /** `undefined` if no result was due. */
+  readonly reading: Promise<Reading<NodeAnswers> | undefined>;
+  /** The state to store for the next sweep. */
+  readonly next: Promise<NodeCheck>;
 }
 
-/** A group whose health comes from node checks, with its running members. */
-interface Asked {
-  readonly group: GroupId;
-  readonly flavor: Flavor;
-  readonly revision: Revision;
-  readonly members: readonly FlavorMember[];
-  readonly probe: Probe;
-}
-
-interface Memory {
-  asked: readonly Asked[];
-  sent: Sent;
-  plugins: PluginAnswers;
-  silent: ReadonlyMap<GroupId, ReadonlySet<InstanceId>>;
-}
-
-/** The checks that a warm Lambda started a minute ago, by instance plugin. A cold start only delays the results by a minute. */
-const memories = new WeakMap<object, Map<string | undefined, Memory>>();
+/** One member that stays unknown wakes the group, whose pass checks all. */
+const MOST_SILENT = 10;
+/** An older result is not worth a call. */
+const PENDING_MS = 3_600_000;
 
 /**
- * Reads the results of the previous sweep's node checks and starts new ones without waiting: one command for all groups with the
- * same probe.
- * @returns the results by group; none for a group that the previous sweep did not check.
+ * Reads each group's pending check, and then sends its next one without waiting for the result. The groups that have waited longest
+ * come first, so all are checked less often if the rate is too low.
  */
 export const sweepNodes = async (
-  runtime: NodeRuntime,
-  groups: readonly { readonly group: GroupSummary; readonly shown: readonly InstanceDescription[] }[],
-  impaired: ReadonlySet<InstanceId>,
-  instancePlugin?: string,
-): Promise<ReadonlyMap<GroupId, NodeAnswers>> => {
-  const remembered = memories.get(runtime.store) ?? new Map<string | undefined, Memory>();
-  memories.set(runtime.store, remembered);
-  const before = remembered.get(instancePlugin);
-  const outputs = before === undefined ? undefined : await readQuestions(runtime.shell, before.sent);
-  const silent = new Map<GroupId, ReadonlySet<InstanceId>>();
-  const all = new Map<GroupId, NodeAnswers>();
-  const currents = new Map(groups.map(({ group }) => [group.id, group.status.current]));
-  for (const one of before?.asked ?? []) {
-    const said = { outputs: outputs ?? new Map(), plugins: before?.plugins ?? new Map(), impaired };
-    const answer = answerTo(one.probe, one.members, said);
-    const { properties } = one.revision.spec.flavor;
-    const context = { ...flavorContext(runtime, one.revision), current: currents.get(one.group) };
-    const reports = one.flavor.judge(properties, context, one.members, answer);
-    const having = (health: string) =>
-      [...reports].filter(([, report]) => report.health === health).map(([id]) => id);
-    const unknown = having('unknown');
-    const still = unknown.filter((id) => before?.silent.get(one.group)?.has(id));
-    silent.set(one.group, new Set(unknown));
-    all.set(one.group, {
-      amiss: [...having('unhealthy'), ...still].sort(),
-      healthy: new Set(having('healthy')),
-      disks: one.revision.quorum
-        ? [...nodeNotes(answer)].map(([id, notes]) => [id, diskFaultIn(notes, one.revision)])
-        : [],
-      certificates: { ending: endingCertificates(answer), answered: answeredBy(answer) },
-      cluster: one.revision.quorum && one.flavor.members(properties, context, answer, one.members),
-    });
-  }
-  const asked: Asked[] = [];
-  for (const { group, shown } of groups) {
-    const one = await askedOf(runtime, group, shown);
-    if (one !== undefined) asked.push(one);
-  }
-  const sent = await sendQuestions(runtime, asked);
-  const plugins = await sweepPlugins(
-    runtime,
-    asked.map(({ probe }) => probe),
-  );
-  remembered.set(instancePlugin, { asked, sent, plugins, silent });
-  return all;
-};
-
-const askedOf = async (
-  runtime: NodeRuntime,
-  { id, revision: number, status, watch }: GroupSummary,
-  shown: readonly InstanceDescription[],
-): Promise<Asked | undefined> => {
-  const running = shown.filter(({ state }) => state === 'running');
-  if (watch !== 'watched' || status.asksNodes === undefined || running.length === 0) return undefined;
-  try {
-    const revision = await loadRevision(runtime, { id, specHash: status.asksNodes, revision: number });
-    const flavor = runtime.flavors.find(revision.spec.flavor.plugin);
-    if (flavor === undefined) return undefined;
-    const members = running.map((one) => asMember(one, revision.spec.configHash));
-    const probe = flavor.probe(revision.spec.flavor.properties, flavorContext(runtime, revision), members);
-    return { group: id, flavor, revision, members, probe };
-  } catch (error) {
-    if (!isNoAnswer(error)) throw error;
-    runtime.log.warn('the health of a group was not checked', { group: id, error: String(error) });
-    return undefined;
-  }
-};
-
-const asMember = ({ id, tags, privateIp }: InstanceDescription, configHash: ConfigHash): FlavorMember => {
-  const slot = tags[LOGICAL_ID_TAG];
-  return {
-    id,
-    ...(tags[CONFIG_HASH_TAG] === configHash ? {} : { outdated: true }),
-    ...(slot === undefined ? {} : { logicalId: logicalId(slot) }),
-    ...(privateIp === undefined ? {} : { privateIp }),
+  given: SweepRun,
+  subjects: readonly GroupProbe[],
+): Promise<ReadonlyMap<GroupId, NodeTurn>> => {
+  const run = { ...given, runtime: { ...given.runtime, shell: pacedShell(given.runtime, paceOf(given)) } };
+  const earlier = await run.earlier;
+  const read = checkReader(run);
+  const readPending = async (subject: GroupProbe, check: NodeCheck): NodeTurn['reading'] => {
+    if (check.pending === undefined)
+      return isProbeTime(run) ? { unread: check.unsent ?? { why: 'no check was sent' } } : undefined;
+    const { value, unread } = await isolated(
+      run,
+      'read node checks',
+      () => read(subject, check),
+      subject.group.id,
+    );
+    return value ?? { unread };
   };
+  const turns = subjects
+    .map((subject) => ({ subject, check: usable(run, subject, earlier.get(subject.group.id)?.check) }))
+    .sort((one, other) => one.check.sentAt - other.check.sentAt)
+    .map(({ subject, check }) => {
+      const reading = readPending(subject, check);
+      const isRead = reading.then((it) => check.pending === undefined || !it?.unread?.throttled);
+      return { ...subject, check, reading, isRead };
+    });
+  const send = checkSender(
+    run,
+    turns.filter(({ check }) => isDue(run, check)),
+  );
+  const nextOf = async (turn: DueCheck & Pick<NodeTurn, 'reading'>, check: NodeCheck): Promise<NodeCheck> => {
+    if (!(await turn.isRead)) return check;
+    const { impaired, foreign, status } = turn.group;
+    const unknown = (await turn.reading)?.value?.unknown ?? check.silent ?? [];
+    const silent = unknown
+      .filter((id) => !impaired.includes(id) && !foreign.includes(id))
+      .slice(0, MOST_SILENT);
+    const idle = { sentAt: check.sentAt, ...(silent.length > 0 && { silent }) };
+    if (!isDue(run, check)) return idle;
+    const config = configOf(turn);
+    try {
+      const started = await inTime(run, 'send node checks', send(turn));
+      const commands = status.instancePlugin
+        ? started
+        : started.map((all) => all.map(({ command }) => ({ command })));
+      return { ...idle, sentAt: run.now, pending: { config, commands } };
+    } catch (error) {
+      const unsent = unreadBy(error);
+      // A throttled group keeps its place in the queue.
+      return unsent.throttled
+        ? { ...idle, unsent }
+        : { ...idle, sentAt: run.now, pending: { config, commands: [] }, unsent };
+    }
+  };
+  return new Map(
+    turns.map((turn) => [turn.group.id, { reading: turn.reading, next: nextOf(turn, turn.check) }]),
+  );
 };
 
-interface Said {
-  readonly outputs: Outputs;
-  readonly plugins: PluginAnswers;
-  readonly impaired: ReadonlySet<InstanceId>;
-}
+const configOf = ({ revision }: GroupProbe): string => revision.spec.configHash.slice(0, 8);
 
-/** Builds the answer to a probe from the collected results. Status checks reuse the sweep's own read. */
-const answerTo = (probe: Probe, members: readonly FlavorMember[], said: Said): ProbeAnswer => {
-  const { outputs, plugins, impaired } = said;
-  switch (probe.kind) {
-    case 'several':
-      return {
-        kind: 'several',
-        answers: probe.probes.map((one) => answerTo(one, members, said)),
-      };
-    case 'status-checks': {
-      const checked = members.map(
-        ({ id }) => [id, { instance: impaired.has(id) ? 'impaired' : 'ok', system: 'ok' }] as const,
-      );
-      return { kind: 'status-checks', checks: new Map(checked) };
-    }
-    case 'plugin':
-      return plugins.get(probe) ?? { kind: 'plugin', reports: new Map() };
-    case 'each':
-    case 'speakers': {
-      const all = outputs.get(questionKey(probe)) ?? new Map<InstanceId, NodeOutput>();
-      const own = new Set(members.map(({ id }) => id));
-      const byInstance = probe.kind === 'speakers' ? all : new Map([...all].filter(([id]) => own.has(id)));
-      return { kind: 'output', byInstance };
-    }
-  }
+/** The output of another config's check cannot be judged. */
+const usable = ({ now }: SweepRun, subject: GroupProbe, check: NodeCheck = { sentAt: 0 }): NodeCheck =>
+  check.pending === undefined ||
+  (check.pending.config === configOf(subject) && now < check.sentAt + PENDING_MS)
+    ? check
+    : { sentAt: 0 };
+
+/** A check is sent one sweep before the other sources of health are read, or as soon as possible after that. */
+const isDue = ({ runtime, now }: SweepRun, { sentAt }: NodeCheck): boolean => {
+  const interval = intervalMs(runtime.probeIntervalSeconds);
+  return interval === SWEEP_MS || sentAt < now - ((now + SWEEP_MS) % interval);
 };

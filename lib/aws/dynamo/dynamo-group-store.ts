@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import { SCHEMA_VERSION } from '../../core/group/new-group.js';
 import type { GroupStore } from '../../ports/group-store.js';
+import { dynamoCheckLog } from './dynamo-check-log.js';
 import { dynamoDocuments } from './dynamo-documents.js';
 import { dynamoEvents } from './dynamo-events.js';
 import { dynamoFailures } from './dynamo-failures.js';
@@ -31,6 +32,7 @@ export function dynamoGroupStore(options: DynamoGroupStoreOptions): GroupStore {
     ...dynamoGroups(table, writeId),
     ...dynamoDocuments(table),
     ...dynamoFailures(table),
+    ...dynamoCheckLog(table),
     ...dynamoInstances(table),
     ...dynamoRollouts(table),
     ...dynamoProfiles(table),

@@ -42,6 +42,7 @@ export const FLEET_KEY: Key = { pk: 'FLEET', sk: 'FLEET' };
 /** This item is written every minute, so it is separate from the one that users' commands change. */
 export const SEEN_KEY: Key = { pk: 'FLEET', sk: 'SEEN' };
 export const TRUST_KEY: Key = { pk: 'FLEET', sk: 'TRUST' };
+export const CHECKS_KEY: Key = { pk: 'FLEET', sk: 'CHECKS' };
 export const OPEN_COMMITS_KEY: Key = { pk: 'COMMITS', sk: 'COMMITS' };
 
 export const LIST_SHARDS: readonly string[] = Array.from(

@@ -6,4 +6,6 @@ export interface SweepFailure {
   /** `unanswered`: an outage or a timeout. `refused`: any other error, such as a denied permission. */
   readonly kind: 'unanswered' | 'throttled' | 'refused';
   readonly why: string;
+  /** EC2 listed the instances, and failed only for their status checks. */
+  readonly onlyStatusChecks?: true | undefined;
 }

@@ -1,10 +1,14 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { Runtime } from '../../../lib/app/runtime.js';
+import { groupProbe } from '../../../lib/app/sweep/group-probe.js';
 import { sweepNodes } from '../../../lib/app/sweep/sweep-nodes.js';
 import { specParser } from '../../../lib/config/spec-parser.js';
 import { UnansweredError } from '../../../lib/core/base/errors.js';
 import { type GroupId, groupId, instanceId } from '../../../lib/core/base/ids.js';
+import type { GroupChecks } from '../../../lib/core/group/check-log.js';
 import type { InstanceDescription } from '../../../lib/core/member/instance.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
+import { virtualClock } from '../../../lib/local/time/clock.js';
 import type { GroupSummary } from '../../../lib/ports/group-store.js';
 import { recordingLog } from '../../aws/recording-log.js';
 import { goodProperties } from '../../config/group-text.js';
@@ -58,21 +62,29 @@ beforeEach(async () => {
     clusters,
     flavors,
     log,
-    clock: { now: () => 0, sleep: async () => {}, at: () => ({ cancel: () => {} }) },
+    clock: virtualClock(NEW_YEAR),
+    probeIntervalSeconds: 60,
     plugins: NO_PLUGINS,
     parser: specParser(flavors),
-  };
+  } as Partial<Runtime> as Runtime;
   const groups = [
     { group: await asking(store, groupId('one')), shown: running('i-1', 'i-2') },
     { group: await asking(store, groupId('two')), shown: running('i-7') },
   ];
-  sweeping = async () =>
-    Object.fromEntries(
-      [...(await sweepNodes(runtime, groups, new Set()))].map(([id, { amiss, healthy }]) => [
-        id,
-        { amiss, healthy: [...healthy] },
-      ]),
+  const earlier = new Map<GroupId, GroupChecks>();
+  sweeping = async () => {
+    const run = { runtime, now: NEW_YEAR, errors: [], earlier: Promise.resolve(new Map(earlier)) };
+    const subjects = await Promise.all(
+      groups.map(({ group, shown }) => groupProbe(runtime, group, SPEC, shown)),
     );
+    const results: Record<string, unknown> = {};
+    for (const [id, { reading, next }] of await sweepNodes(run, subjects)) {
+      const answers = (await reading)?.value;
+      if (answers !== undefined) results[id] = { amiss: answers.amiss, healthy: [...answers.healthy] };
+      earlier.set(id, { id, check: await next });
+    }
+    return results;
+  };
 });
 
 describe('sweepNodes', () => {

@@ -77,8 +77,8 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'call a member healthy that has long been impaired',
-    file: 'lib/app/sweep/sweep.ts',
-    find: 'const changed = impaired !== undefined && isChanged(group, impaired, seen);',
+    file: 'lib/app/sweep/wake-for.ts',
+    find: 'const changed = listed !== undefined && isChanged(run, group, seen);',
     replace: 'const changed = false;',
     rule: 'describe',
     seed: 4,

@@ -58,9 +58,9 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
   {
     name: 'fail the sweep with a plugin',
     file: 'lib/app/sweep/sweep.ts',
-    find: '  const plugins = new Set(',
+    find: '  const swept = groups.filter(',
     replace: `  if (groups.some(({ status }) => status.unobserved)) return { groups: 0, woken: 0 };
-  const plugins = new Set(`,
+  const swept = groups.filter(`,
     rule: 'isolated',
     seed: 70,
   },

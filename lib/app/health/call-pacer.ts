@@ -1,0 +1,79 @@
+import { ThrottledError } from '../../core/base/errors.js';
+import type { Instant } from '../../core/base/ids.js';
+import type { Clock } from '../../ports/clock.js';
+
+export interface Pace {
+  /** The pause after a throttled call. It doubles until a call succeeds. A caller with a longer pause gives way to the others. */
+  readonly pauseMs: number;
+  /** No pause lasts beyond this time. */
+  readonly retryUntil: Instant;
+  /** No call starts after this time. */
+  readonly until?: Instant;
+}
+
+/** Makes one call in its turn. @throws {ThrottledError} if the call was not accepted in time. */
+export type Pacer = <Result>(call: () => Promise<Result>) => Promise<Result>;
+
+const MOST_AT_ONCE = 10;
+/** After this many pauses without a success, the remaining calls are left to a later invocation. */
+const MOST_PAUSES = 4;
+
+/**
+ * Paces one invocation's calls to one operation with an unknown rate limit, in the order of their arrival. Nothing waits until a call
+ * is throttled. Then all calls pause, and resume one at a time. AWS's token bucket refills meanwhile, so a short pause loses no calls.
+ */
+export const callPacer = (
+  clock: Pick<Clock, 'now' | 'sleep'>,
+  { pauseMs, retryUntil, until = Number.POSITIVE_INFINITY }: Pace,
+): Pacer => {
+  const retries: (() => void)[] = [];
+  const arrivals: (() => void)[] = [];
+  let atOnce = MOST_AT_ONCE;
+  let running = 0;
+  let pauses = 0;
+  let resumeAt = 0;
+  let throttle: ThrottledError | undefined;
+
+  const admit = (): void => {
+    while (running + 1 <= atOnce) {
+      const next = retries.shift() ?? arrivals.shift();
+      if (next === undefined) return;
+      running += 1;
+      next();
+    }
+  };
+  const awaitPause = async (): Promise<void> => {
+    if (clock.now() >= until || resumeAt > retryUntil || pauses > MOST_PAUSES)
+      throw throttle ?? new ThrottledError('earlier calls used up the time');
+    if (clock.now() < resumeAt) await clock.sleep(resumeAt - clock.now());
+  };
+  return async (call) => {
+    let turn = new Promise<void>((resolve) => arrivals.push(resolve));
+    admit();
+    for (;;) {
+      await turn;
+      try {
+        await awaitPause();
+        const sentAfter = resumeAt;
+        try {
+          const result = await call();
+          if (sentAfter === resumeAt) atOnce = Math.min(MOST_AT_ONCE, atOnce + 1 / atOnce);
+          pauses = 0;
+          return result;
+        } catch (error) {
+          if (!(error instanceof ThrottledError)) throw error;
+          throttle = error;
+          turn = new Promise((resolve) => retries.push(resolve));
+          // Calls that were in flight together share one pause.
+          if (sentAfter !== resumeAt) continue;
+          resumeAt = Math.max(resumeAt, clock.now()) + pauseMs * 2 ** pauses;
+          pauses += 1;
+          atOnce = 1;
+        }
+      } finally {
+        running -= 1;
+        admit();
+      }
+    }
+  };
+};

@@ -1,0 +1,52 @@
+import { NotFoundError } from '../../core/base/errors.js';
+import { type ConfigHash, logicalId, type SpecHash } from '../../core/base/ids.js';
+import type { InstanceDescription } from '../../core/member/instance.js';
+import { CONFIG_HASH_TAG, LOGICAL_ID_TAG } from '../../core/member/tags.js';
+import type { Revision } from '../../core/spec/group-spec.js';
+import type { Flavor, FlavorMember, Probe } from '../../ports/flavor.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import { flavorContext } from '../health/ask-flavor.js';
+import type { CommandProbe } from '../health/run-probe.js';
+import { loadRevision } from '../load-revision.js';
+import type { Runtime } from '../runtime.js';
+
+/** A group whose health comes from node checks, with its running members. */
+export interface GroupProbe {
+  readonly group: GroupSummary;
+  readonly flavor: Flavor;
+  readonly revision: Revision;
+  readonly running: readonly InstanceDescription[];
+  readonly members: readonly FlavorMember[];
+  readonly probe: Probe;
+}
+
+export const groupProbe = async (
+  runtime: Runtime,
+  group: GroupSummary,
+  specHash: SpecHash,
+  running: readonly InstanceDescription[],
+): Promise<GroupProbe> => {
+  const revision = await loadRevision(runtime, { id: group.id, specHash, revision: group.revision });
+  const { plugin, properties } = revision.spec.flavor;
+  const flavor = runtime.flavors.find(plugin);
+  if (flavor === undefined) throw new NotFoundError(`no flavor "${plugin}"`);
+  const members = running.map((one) => asMember(one, revision.spec.configHash));
+  const probe = flavor.probe(properties, flavorContext(runtime, revision), members);
+  return { group, flavor, revision, running, members, probe };
+};
+
+const asMember = ({ id, tags, privateIp }: InstanceDescription, configHash: ConfigHash): FlavorMember => {
+  const slot = tags[LOGICAL_ID_TAG];
+  return {
+    id,
+    ...(tags[CONFIG_HASH_TAG] === configHash ? {} : { outdated: true }),
+    ...(slot === undefined ? {} : { logicalId: logicalId(slot) }),
+    ...(privateIp === undefined ? {} : { privateIp }),
+  };
+};
+
+export const partsOf = (probe: Probe): readonly Probe[] =>
+  probe.kind === 'several' ? probe.probes.flatMap(partsOf) : [probe];
+
+export const commandProbes = (probe: Probe): readonly CommandProbe[] =>
+  partsOf(probe).filter((part) => part.kind === 'each' || part.kind === 'speakers');

@@ -1,0 +1,98 @@
+import type { InstanceId } from '../../core/base/ids.js';
+import { chunks } from '../../core/base/in-flight.js';
+import { callPacer } from '../health/call-pacer.js';
+import { type CommandProbe, MOST_QUERIED_NODES } from '../health/run-probe.js';
+import { MOST_TARGETS, type Started, startCommand } from '../health/start-command.js';
+import { commandProbes, type GroupProbe } from './group-probe.js';
+import { memoized, paceOf, type SweepRun } from './sweep-run.js';
+
+/** A group whose check is due. */
+export interface DueCheck extends GroupProbe {
+  /** Whether its previous check was read. Otherwise it gets no new one, so commands never pile up. */
+  readonly isRead: Promise<boolean>;
+}
+
+/** One command, with the members that each group adds to it. */
+interface Batch {
+  readonly probe: CommandProbe;
+  readonly nodes: Map<DueCheck, readonly InstanceId[]>;
+  size: number;
+}
+
+/**
+ * Plans one command for up to 50 members of all groups with the same probe.
+ * @returns the function that sends a group's commands, for each part of its probe. It rejects if one of them was not sent.
+ */
+export const checkSender = (
+  run: SweepRun,
+  due: readonly DueCheck[],
+): ((check: DueCheck) => Promise<readonly (readonly Started[])[]>) => {
+  const { shell, clusters, clock } = run.runtime;
+  const batches = batchesOf(due);
+  const onlineOf = onlineReader(run, due);
+  const lookUp = callPacer(clock, paceOf(run));
+  const send = memoized(async ({ probe, nodes }: Batch): Promise<readonly Started[]> => {
+    const wanted: InstanceId[] = [];
+    if (probe.kind === 'speakers')
+      wanted.push(...(await lookUp(() => clusters.speakers(probe.speakers.path))));
+    else for (const [{ isRead }, ids] of nodes) if (await isRead) wanted.push(...ids);
+    const online = await onlineOf(wanted);
+    const targets = probe.kind === 'each' ? online : online.slice(0, MOST_QUERIED_NODES);
+    const denied = new Map<InstanceId, Error>();
+    const started = await startCommand(shell, targets, probe.command, denied);
+    const [denial] = denied.values();
+    if (started === undefined && denial !== undefined) throw denial;
+    return started === undefined ? [] : [started];
+  });
+  return async (check) => {
+    const parts = batches.get(check) ?? [];
+    // No call may outlive the sweep, even if another has failed.
+    await Promise.allSettled(parts.flat().map(send));
+    return Promise.all(parts.map(async (part) => (await Promise.all(part.map(send))).flat()));
+  };
+};
+
+const batchesOf = (due: readonly DueCheck[]): ReadonlyMap<DueCheck, readonly (readonly Batch[])[]> => {
+  const open = new Map<string, Batch>();
+  const join = (check: DueCheck, probe: CommandProbe): readonly Batch[] => {
+    const key = probeKey(probe);
+    const rest = probe.kind === 'each' ? check.members.map(({ id }) => id) : [];
+    const joined: Batch[] = [];
+    do {
+      const batch = open.get(key) ?? { probe, nodes: new Map(), size: 0 };
+      const ids = rest.splice(0, MOST_TARGETS - batch.size);
+      batch.nodes.set(check, ids);
+      batch.size += ids.length;
+      if (batch.size < MOST_TARGETS) open.set(key, batch);
+      else open.delete(key);
+      joined.push(batch);
+    } while (rest.length > 0);
+    return joined;
+  };
+  return new Map(due.map((check) => [check, commandProbes(check.probe).map((probe) => join(check, probe))]));
+};
+
+const probeKey = ({ command, ...probe }: CommandProbe): string =>
+  JSON.stringify([
+    command.document,
+    Object.entries(command.parameters).sort(),
+    probe.kind === 'speakers' ? probe.speakers.path : '',
+  ]);
+
+/** Finds the nodes that are Online. One call covers 50 members of any groups, and is made when the first of them is needed. */
+const onlineReader = ({ runtime: { shell } }: SweepRun, due: readonly DueCheck[]) => {
+  const commanded = due.filter(({ probe, revision }) =>
+    commandProbes(probe).some(({ kind }) => kind === 'each' || revision.quorum !== undefined),
+  );
+  const pages = chunks(
+    commanded.flatMap(({ members }) => members.map(({ id }) => id)),
+    MOST_TARGETS,
+  );
+  const pageOf = new Map(pages.flatMap((page) => page.map((id) => [id, page])));
+  const read = memoized((page: readonly InstanceId[]) => shell.online(page));
+  return async (ids: readonly InstanceId[]): Promise<readonly InstanceId[]> => {
+    const others = ids.filter((id) => !pageOf.has(id));
+    const online = await Promise.all([...new Set(ids.map((id) => pageOf.get(id) ?? others))].map(read));
+    return ids.filter((id) => online.some((page) => page.has(id)));
+  };
+};

@@ -1,0 +1,48 @@
+import type { InstanceId } from '../../core/base/ids.js';
+import { evacuationsNow } from '../../core/group/evacuation.js';
+import type { InstanceDescription } from '../../core/member/instance.js';
+import type { LoadSeen } from '../../core/scaling/load-changed.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import { SWEEP_MS } from '../../ports/outbox.js';
+import type { TargetGroupSights } from '../health/read-target-groups.js';
+import type { NodeAnswers } from './read-checks.js';
+import { sweepLoads } from './sweep-loads.js';
+import type { ProviderSources } from './sweep-provider.js';
+import { isolated, type Reading, type SweepRun } from './sweep-run.js';
+import { sweepTargets } from './sweep-targets.js';
+
+/**
+ * What the sweep has read about one group so far. A source that is not due, or has not answered yet, is absent. One that the group
+ * does not use is empty.
+ */
+export interface Seen {
+  readonly instances?: Reading<readonly InstanceDescription[]>;
+  /** The impaired instances of the whole account. */
+  readonly status?: Reading<ReadonlySet<InstanceId>> | undefined;
+  readonly targets?: Reading<TargetGroupSights> | undefined;
+  readonly nodes?: Reading<NodeAnswers> | undefined;
+  readonly load?: LoadSeen | undefined;
+  readonly hasNewEvacuation?: boolean | undefined;
+}
+
+/** Starts all sources side by side. @returns a group's part of each. No part rejects, or settles after the deadline. */
+export const startSources = (
+  run: SweepRun,
+  groups: readonly GroupSummary[],
+): ((group: GroupSummary, provider: ProviderSources) => readonly Promise<Seen>[]) => {
+  const targetsOf = sweepTargets(run, groups);
+  const loadOf = sweepLoads(run, groups);
+  const evacuation = isolated(run, 'read evacuations', () => hasNewEvacuation(run));
+  return (group, provider) => [
+    provider.instances(group).then((instances) => ({ instances })),
+    provider.status(group).then((status) => ({ status })),
+    provider.nodes(group).then((nodes) => ({ nodes })),
+    targetsOf(group).then((targets) => ({ targets })),
+    loadOf(group).then((load) => ({ load })),
+    evacuation.then(({ value }) => ({ hasNewEvacuation: value })),
+  ];
+};
+
+/** An evacuation command may crash before it reaches every group, and idle groups would never learn of it. */
+const hasNewEvacuation = async ({ runtime, now }: SweepRun): Promise<boolean> =>
+  evacuationsNow((await runtime.store.fleet()).evacuations, now).some(({ at }) => now - at < 2 * SWEEP_MS);

@@ -1,0 +1,57 @@
+import type { FollowedLoad, LoadSeen } from '../../core/scaling/load-changed.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import { readFleetLoads } from '../load/read-forecasts.js';
+import { readRuleAlarms } from '../load/read-load.js';
+import { isDueEvery, isolated, memoized, type SweepRun } from './sweep-run.js';
+
+export const loadOf = ({ watch, status }: GroupSummary): FollowedLoad | undefined =>
+  watch === 'watched' ? status.load : undefined;
+
+/** Groups are read together only if their loads come from the same services. */
+export const servicesOf = ({ track }: FollowedLoad): string =>
+  [...new Set(track.map((it) => ['queue', 'targetGroup'].find((key) => key in it) ?? 'metric'))]
+    .sort()
+    .join();
+
+/** Reads the loads and alarms that are due, in batches. A load that could not be read is unknown. */
+export const sweepLoads = (
+  run: SweepRun,
+  groups: readonly GroupSummary[],
+): ((group: GroupSummary) => Promise<LoadSeen | undefined>) => {
+  const { runtime, now } = run;
+  const due = groups.flatMap((group) => {
+    const load = loadOf(group);
+    return load !== undefined && isDueEvery(load.everySeconds ?? 0, now)
+      ? [{ id: group.id, load, learned: group.status.learned, services: servicesOf(load) }]
+      : [];
+  });
+  const byId = new Map(due.map((it) => [it.id, it]));
+  const alarms = isolated(run, 'read alarms', () =>
+    readRuleAlarms(
+      runtime,
+      due.flatMap(({ load }) => load.rules ?? []),
+    ),
+  );
+  const readBatch = memoized(async (services: string) => {
+    const batch = due.filter((it) => it.services === services);
+    const totals = await readFleetLoads(runtime, batch);
+    return new Map(batch.map(({ id }, index) => [id, totals[index]]));
+  });
+  return async ({ id }) => {
+    const own = byId.get(id);
+    if (own === undefined) return undefined;
+    const read = () =>
+      readBatch(own.services).then(
+        (totals) => totals.get(id),
+        // Failed calls do not reject, so one group's stored data is at fault.
+        async () => (await readFleetLoads(runtime, [own]))[0],
+      );
+    const { value: totals = own.load.track.map(() => undefined) } = await isolated(
+      run,
+      'read loads',
+      read,
+      id,
+    );
+    return { totals, alarms: own.load.rules?.length ? ((await alarms).value ?? 'unreadable') : new Map() };
+  };
+};

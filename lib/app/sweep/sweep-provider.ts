@@ -1,0 +1,117 @@
+import type { GroupId, InstanceId } from '../../core/base/ids.js';
+import { mapInFlight } from '../../core/base/in-flight.js';
+import type { NodeCheck } from '../../core/group/check-log.js';
+import type { InstanceDescription } from '../../core/member/instance.js';
+import { GROUP_TAG, WARM_TAG } from '../../core/member/tags.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import { pluginRuntime } from '../instance-plugins/runtime-for.js';
+import { groupProbe, partsOf } from './group-probe.js';
+import type { NodeAnswers } from './read-checks.js';
+import { sweepNodes } from './sweep-nodes.js';
+import { isolated, isProbeTime, type Reading, type SweepRun } from './sweep-run.js';
+
+/** The sources of EC2 or of one instance plugin. No promise rejects, and a source that is not due gives `undefined`. */
+export interface ProviderSources {
+  /** The provider's own answers, which do reject. */
+  readonly listing: Promise<unknown>;
+  readonly statusChecks: Promise<unknown> | undefined;
+  instances(group: GroupSummary): Promise<Reading<readonly InstanceDescription[]>>;
+  status(group: GroupSummary): Promise<Reading<ReadonlySet<InstanceId>> | undefined>;
+  nodes(group: GroupSummary): Promise<Reading<NodeAnswers> | undefined>;
+  nextCheck(group: GroupSummary): Promise<NodeCheck | undefined>;
+}
+
+/** No call to an instance plugin starts after this long: one call takes up to ten seconds. */
+const PLUGIN_MS = 20_000;
+const SPECS_AT_ONCE = 25;
+
+/** Starts the reads for the groups of one provider. The failure of a plugin is not the sweep's. */
+export const sweepProvider = (
+  given: SweepRun,
+  plugin: string | undefined,
+  groups: readonly GroupSummary[],
+): ProviderSources => {
+  const until = given.now + PLUGIN_MS;
+  const run =
+    plugin === undefined
+      ? given
+      : {
+          ...given,
+          errors: [],
+          lastCallMs: PLUGIN_MS,
+          runtime: pluginRuntime(given.runtime, plugin, { until }),
+        };
+  const { runtime } = run;
+  const listing = groups.length === 0 ? Promise.resolve([]) : runtime.instances.fleet();
+  const listed = isolated(run, 'list instances', async () => byGroup(await listing));
+  const isDue = isProbeTime(run) && groups.length > 0;
+  // Status checks are of no use without the list, and a plugin's list holds them.
+  const statusChecks = isDue ? listing.then(() => runtime.instances.impaired()) : undefined;
+  const impaired = statusChecks && isolated(run, 'read status checks', () => statusChecks);
+  const probes = listed.then(async ({ value: shown }) => {
+    const entries = await mapInFlight(SPECS_AT_ONCE, groups, async (group) => {
+      const {
+        id,
+        watch,
+        status: { asksNodes },
+      } = group;
+      if (watch !== 'watched' || asksNodes === undefined) return undefined;
+      const running = (shown?.get(id) ?? []).filter(isChecked);
+      if (running.length === 0) return undefined;
+      return [
+        id,
+        await isolated(run, 'read the spec', () => groupProbe(runtime, group, asksNodes, running), id),
+      ] as const;
+    });
+    return new Map(entries.filter((it) => it !== undefined));
+  });
+  const turns = probes.then((all) =>
+    sweepNodes(
+      run,
+      [...all.values()].flatMap(({ value }) => value ?? []),
+    ),
+  );
+  const whyUnprobed = async (id: GroupId) => (await listed).unread ?? (await probes).get(id)?.unread;
+  return {
+    listing,
+    statusChecks,
+    instances: async ({ id }) => {
+      const { value, unread } = await listed;
+      return value === undefined ? { unread } : { value: value.get(id) ?? [] };
+    },
+    status: async ({ id, status }) => {
+      const probe = status.asksNodes && (await probes).get(id)?.value?.probe;
+      if (probe && !partsOf(probe).some(({ kind }) => kind === 'status-checks')) return {};
+      return impaired;
+    },
+    nodes: async ({ id, status }) => {
+      if (status.asksNodes === undefined) return {};
+      const unread = await whyUnprobed(id);
+      return unread === undefined ? (await turns).get(id)?.reading : { unread: { why: unread.why } };
+    },
+    nextCheck: async ({ id, status }) => {
+      if (status.asksNodes === undefined) return undefined;
+      return (await whyUnprobed(id)) ? (await run.earlier).get(id)?.check : (await turns).get(id)?.next;
+    },
+  };
+};
+
+/** Warm instances are not in service, so their health is not checked. */
+export const isWarm = ({ tags }: InstanceDescription): boolean => tags[WARM_TAG] !== undefined;
+
+export const isChecked = (instance: InstanceDescription): boolean =>
+  instance.state === 'running' && !isWarm(instance);
+
+const byGroup = (
+  instances: readonly InstanceDescription[],
+): ReadonlyMap<string, readonly InstanceDescription[]> => {
+  const groups = new Map<string, InstanceDescription[]>();
+  for (const instance of instances) {
+    const group = instance.tags[GROUP_TAG];
+    if (group === undefined) continue;
+    const members = groups.get(group);
+    if (members) members.push(instance);
+    else groups.set(group, [instance]);
+  }
+  return groups;
+};

@@ -1,0 +1,92 @@
+import { beforeDeadline } from '../../core/base/before-deadline.js';
+import type { GroupId, Instant } from '../../core/base/ids.js';
+import { type GroupChecks, unreadBy } from '../../core/group/check-log.js';
+import type { Attempt } from '../../core/group/health-age.js';
+import { SWEEP_MS } from '../../ports/outbox.js';
+import type { Pace } from '../health/call-pacer.js';
+import type { Runtime } from '../runtime.js';
+
+/** What the sources of one sweep share. */
+export interface SweepRun {
+  readonly runtime: Runtime;
+  /** When the sweep began. */
+  readonly now: Instant;
+  /** No paced call starts later than this after `now`. */
+  readonly lastCallMs?: number;
+  /** What the previous sweep stored. */
+  readonly earlier: Promise<ReadonlyMap<GroupId, GroupChecks>>;
+  /** The first of these is thrown when all other work is done, so that the function's alarm fires. */
+  readonly errors: unknown[];
+}
+
+/** The result of one source. */
+export interface Reading<Value> extends Attempt {
+  readonly value?: Value;
+}
+
+/** The function has 50 s. The time after the deadline is for the last wakes and writes. */
+const DEADLINE_MS = 39_000;
+const LAST_CALL_MS = 35_000;
+const PAUSE_MS = 1_000;
+
+export const paceOf = (
+  { now, ...run }: Pick<SweepRun, 'now' | 'lastCallMs'>,
+  lastCallMs = run.lastCallMs ?? LAST_CALL_MS,
+): Required<Pace> => ({
+  pauseMs: PAUSE_MS,
+  retryUntil: now + lastCallMs,
+  until: now + lastCallMs,
+});
+
+/** @throws {UnansweredError} at the deadline of the sweep's sources. */
+export const inTime = <Value>(
+  { runtime, now }: Pick<SweepRun, 'runtime' | 'now'>,
+  step: string,
+  work: Promise<Value>,
+): Promise<Value> => beforeDeadline(runtime.clock, now + DEADLINE_MS, work, step);
+
+/** Runs one step of the sweep until the deadline. It never rejects, so an error of any class stays with the step. */
+export const isolated = async <Value>(
+  run: Omit<SweepRun, 'earlier'>,
+  step: string,
+  work: () => Promise<Value>,
+  group?: GroupId,
+): Promise<Reading<Value>> => {
+  try {
+    return { value: await inTime(run, step, work()) };
+  } catch (error) {
+    reportError(run, step, error, group);
+    return { unread: unreadBy(error) };
+  }
+};
+
+/** An error of one group is logged. Any other also fails the sweep, at its end. */
+export const reportError = (
+  { runtime, errors }: Omit<SweepRun, 'earlier'>,
+  step: string,
+  error: unknown,
+  group?: GroupId,
+): void => {
+  runtime.log.warn('a step of the sweep failed', { step, error: String(error), ...(group && { group }) });
+  runtime.failures.report(error, { step, group });
+  if (group === undefined) errors.push(error);
+};
+
+/** An interval as a whole number of sweeps. */
+export const intervalMs = (seconds: number): number => Math.max(1, Math.round(seconds / 60)) * SWEEP_MS;
+
+/** Once in every interval, in the sweep of its first minute. */
+export const isDueEvery = (seconds: number, now: Instant): boolean => now % intervalMs(seconds) < SWEEP_MS;
+
+export const isProbeTime = ({ runtime, now }: SweepRun): boolean =>
+  isDueEvery(runtime.probeIntervalSeconds, now);
+
+/** Computes each key's value once. */
+export const memoized = <Key, Value extends object>(compute: (key: Key) => Value): ((key: Key) => Value) => {
+  const known = new Map<Key, Value>();
+  return (key) => {
+    const value = known.get(key) ?? compute(key);
+    known.set(key, value);
+    return value;
+  };
+};

@@ -1,0 +1,159 @@
+import type { InstanceId } from '../../core/base/ids.js';
+import { nextToEnd } from '../../core/cluster/certificate.js';
+import { diskDigest } from '../../core/cluster/disk-fault.js';
+import { lacksQuorum } from '../../core/cluster/quorum-history.js';
+import { fleetDigest } from '../../core/group/fleet-digest.js';
+import { isObserved } from '../../core/group/freeze.js';
+import { hasLoadChanged } from '../../core/scaling/load-changed.js';
+import { haveLoadProblemsChanged } from '../../core/scaling/load-problems.js';
+import { findingOf } from '../../core/state/lasting-problems.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import type { Wake } from '../../ports/outbox.js';
+import { hasHealthyTarget, hasTargetProblem } from '../health/read-target-groups.js';
+import type { Seen } from './sources.js';
+import { loadOf } from './sweep-loads.js';
+import { isWarm } from './sweep-provider.js';
+import { isProbeTime, type SweepRun } from './sweep-run.js';
+import { targetGroupsOf } from './sweep-targets.js';
+
+/** The wake that a group needs, by what is known so far; `undefined` if it needs none, or a pass holds its lease. */
+export const wakeFor = (run: SweepRun, group: GroupSummary, seen: Seen): Wake | undefined => {
+  const { now } = run;
+  if (group.lease !== undefined && now < group.lease.until) return undefined;
+  if (group.watch === 'free' || group.watch === 'destroyed') return undefined;
+  const listed = seen.instances?.value;
+  const changed = listed !== undefined && isChanged(run, group, seen);
+  if (changed) return { group: group.id, impaired: 'changed' };
+  const differs = listed !== undefined && fleetDigest(listed) !== group.digest;
+  if (!differs && !isDue(run, group) && !hasNews(run, group, seen)) return undefined;
+  return isHealthCurrent(seen) ? { group: group.id, impaired: 'same', happenedAt: now } : { group: group.id };
+};
+
+/** The reasons that need no source. */
+const isDue = ({ runtime, now }: SweepRun, group: GroupSummary): boolean =>
+  // The holder of an expired lease has died.
+  group.lease !== undefined ||
+  group.lookAgainAt <= now ||
+  group.wake !== group.seen ||
+  group.openOrders > 0 ||
+  // A deployment has switched observe mode on or off.
+  isObserved(group) !== (runtime.observes === true);
+
+const hasNews = (run: SweepRun, group: GroupSummary, seen: Seen): boolean =>
+  (group.watch === 'watched' && (seen.hasNewEvacuation === true || hasPluginFailed(group, seen))) ||
+  hasLoadNews(run, group, seen) ||
+  hasLostVolume(group, seen) ||
+  hasNewExpiry(group, seen) ||
+  hasAlarmChanged(group, seen) ||
+  reportsNoQuorum(group, seen) ||
+  hasLeaderNews(group, seen) ||
+  hasLeaderTargetNews(group, seen) ||
+  hasDiskChanged(group, seen);
+
+/** When a plugin cannot list, a pass of each of its groups records that the group is not observed. */
+const hasPluginFailed = ({ status }: GroupSummary, { instances }: Seen): boolean =>
+  status.instancePlugin !== undefined && instances?.unread !== undefined;
+
+const hasLoadNews = ({ now }: SweepRun, group: GroupSummary, { load }: Seen): boolean => {
+  const followed = loadOf(group);
+  if (followed === undefined || load === undefined) return false;
+  return (
+    hasLoadChanged(followed, load, now) || haveLoadProblemsChanged(group.status, followed, load.totals, now)
+  );
+};
+
+/** Whether a volume was detached from a member. */
+const hasLostVolume = ({ status: { volumes } }: GroupSummary, { instances }: Seen): boolean => {
+  if (volumes === undefined || instances?.value === undefined) return false;
+  const held = new Set(instances.value.flatMap((instance) => instance.volumes ?? []));
+  return volumes.some((volume) => !held.has(volume));
+};
+
+/** A first report of no quorum wakes the group at once, so that a pass can confirm it before the next sweep. */
+const reportsNoQuorum = ({ status }: GroupSummary, { nodes }: Seen): boolean =>
+  nodes?.value?.cluster?.kind === 'lost' && !lacksQuorum(status);
+
+/** Other members are current than on record, or a second leader has appeared. Neither need change the impaired members at once. */
+const hasLeaderNews = ({ status }: GroupSummary, { nodes }: Seen): boolean => {
+  const cluster = nodes?.value?.cluster;
+  if (cluster?.kind === 'unreadable') return !!cluster.leaders && !findingOf(status, 'two leaders');
+  return cluster?.kind === 'read' && cluster.current?.version !== status.current?.version;
+};
+
+/** Replicas fail the check of their leader's target group, so they are always impaired, and that list shows no change. */
+const hasLeaderTargetNews = (group: GroupSummary, { targets, nodes }: Seen): boolean => {
+  const { status } = group;
+  const sights =
+    status.current === undefined
+      ? []
+      : targetGroupsOf(group).flatMap((arn) => targets?.value?.get(arn) ?? []);
+  if (sights.length === 0 || sights.some(({ kind }) => kind === 'unreadable')) return false;
+  const isReported = findingOf({ ...status, pending: [] }, 'no healthy target') !== undefined;
+  const healthy = [...(nodes?.value?.healthy ?? [])];
+  return (
+    isReported === sights.every(hasHealthyTarget) ||
+    sights.some((sight) => sight.kind === 'read' && healthy.some((member) => !sight.health.has(member)))
+  );
+};
+
+const hasDiskChanged = ({ status, foreign }: GroupSummary, { nodes }: Seen): boolean =>
+  (nodes?.value?.disks ?? []).some(
+    ([member, fault]) =>
+      !foreign.includes(member) && (fault && diskDigest(fault)) !== status.diskFaults?.[member],
+  );
+
+/** The cluster has raised or cleared an alarm. */
+const hasAlarmChanged = ({ status }: GroupSummary, { nodes }: Seen): boolean => {
+  const cluster = nodes?.value?.cluster;
+  return cluster?.kind === 'read' && cluster.alarm !== status.clusterAlarm;
+};
+
+/** Whether the certificate that is about to expire has changed, appeared or been renewed. */
+const hasNewExpiry = ({ status: { certificate } }: GroupSummary, { instances, nodes }: Seen): boolean => {
+  const say = nodes?.value?.certificates;
+  const here = new Set(instances?.value?.map((instance) => instance.id));
+  const next = say && nextToEnd(certificate, say, (instance) => here.has(instance));
+  return say !== undefined && next?.instance !== certificate?.instance;
+};
+
+/** Every source of the group's health was read, and on time. */
+const isHealthCurrent = ({ instances, status, targets, nodes }: Seen): boolean =>
+  [instances, status, targets, nodes].every(
+    (it) => it !== undefined && (it.unread ?? it.dueAt) === undefined,
+  );
+
+/**
+ * The members that are impaired by EC2's status checks or node checks, or running but not healthy in a target group. Compare
+ * `Asked.impaired`, which a pass records.
+ */
+const impairedOf = (
+  group: GroupSummary,
+  { instances, status, targets, nodes }: Seen,
+): readonly InstanceId[] => {
+  const amiss = new Set(nodes?.value?.amiss);
+  const sights = [...(targets?.value?.values() ?? [])];
+  return (instances?.value ?? [])
+    .filter((one) => !group.foreign.includes(one.id) && !isWarm(one))
+    .filter(
+      ({ id, state }) =>
+        amiss.has(id) ||
+        status?.value?.has(id) ||
+        (state === 'running' && sights.some((sight) => hasTargetProblem(sight, id))),
+    )
+    .map(({ id }) => id);
+};
+
+/**
+ * Whether the impaired members differ from the record. While a source that is due has no result, only additions count. With node
+ * checks, a member leaves the list only when it is reported healthy.
+ */
+const isChanged = (run: SweepRun, group: GroupSummary, seen: Seen): boolean => {
+  const { status, targets, nodes } = seen;
+  const impaired = impairedOf(group, seen);
+  if (impaired.some((id) => !group.impaired.includes(id))) return true;
+  if ([status, targets].some((it) => (it === undefined ? isProbeTime(run) : it.unread))) return false;
+  const recovered = group.impaired.filter((id) => !impaired.includes(id));
+  return group.status.asksNodes === undefined
+    ? recovered.length > 0 && (status?.value ?? targets?.value) !== undefined
+    : recovered.some((id) => nodes?.value?.healthy.has(id));
+};

@@ -1,0 +1,12 @@
+import type { Wake, WakeQueue } from '../../ports/outbox.js';
+
+/** @returns a function that sends a wake at once. Wakes that arrive while a call is under way share the next one. */
+export const wakeSender = (queue: WakeQueue): ((wake: Wake) => Promise<void>) => {
+  const waiting: Wake[] = [];
+  let sent = Promise.resolve();
+  const flush = () => queue.sendAll(waiting.splice(0));
+  return (wake) => {
+    if (waiting.push(wake) === 1) sent = sent.then(flush, flush);
+    return sent;
+  };
+};

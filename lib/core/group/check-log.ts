@@ -1,0 +1,61 @@
+import { HoldfastError, ThrottledError } from '../base/errors.js';
+import type { GroupId, InstanceId, Instant } from '../base/ids.js';
+import { clipped } from '../text/issue-path.js';
+
+/** What one sweep leaves for the next, in one item for the whole fleet. */
+export interface CheckLog {
+  /** The groups that have node checks, or whose health was not read when it was due. */
+  readonly groups: readonly GroupChecks[];
+  /** The longest recent time between two reads of a group, while a source's rate is too low for the fleet. */
+  readonly slowed?: BySource<{ readonly everyMs: number; readonly at: Instant }>;
+}
+
+export const HEALTH_SOURCES = ['status', 'targets', 'nodes'] as const;
+export type HealthSource = (typeof HEALTH_SOURCES)[number];
+export type BySource<Value> = { [Source in HealthSource]?: Value | undefined };
+
+export interface GroupChecks {
+  readonly id: GroupId;
+  readonly check?: NodeCheck | undefined;
+  readonly lags?: BySource<Lag> | undefined;
+}
+
+/** Why health was not read. */
+export interface Unread {
+  readonly why: string;
+  /** The call was throttled, or skipped for lack of time. Any other failure counts as no answer. */
+  readonly throttled?: true;
+}
+
+export interface Lag extends Unread {
+  /** When the source was last read for the group. */
+  readonly since: Instant;
+  /** That is too long ago. */
+  readonly stale?: true;
+}
+
+/** The state of one group's node checks. */
+export interface NodeCheck {
+  /** The start of the sweep that last sent the check; 0 before the first. */
+  readonly sentAt: Instant;
+  /** Set until the check is read: the commands of each part of the probe, and the start of the config hash that it belongs to. */
+  readonly pending?: { readonly config: string; readonly commands: readonly (readonly SentCommand[])[] };
+  /** Why the last attempt to send it failed. */
+  readonly unsent?: Unread;
+  /** A few members whose last result was unknown, and that are not on record as impaired. */
+  readonly silent?: readonly InstanceId[];
+}
+
+export interface SentCommand {
+  readonly command: string;
+  /** Only for an instance plugin, which cannot list the nodes of a command. */
+  readonly targets?: readonly InstanceId[];
+}
+
+/** A denial names a role and a resource before it says which policy denies. */
+const LONGEST_ERROR = 500;
+
+export const unreadBy = (error: unknown): Unread => ({
+  why: clipped(error instanceof HoldfastError ? error.message : String(error), LONGEST_ERROR),
+  ...(error instanceof ThrottledError && { throttled: true }),
+});

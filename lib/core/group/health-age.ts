@@ -1,0 +1,86 @@
+import type { GroupId, Instant } from '../base/ids.js';
+import {
+  type BySource,
+  type CheckLog,
+  type GroupChecks,
+  HEALTH_SOURCES,
+  type Lag,
+  type NodeCheck,
+  type Unread,
+} from './check-log.js';
+
+/** One sweep's attempt to read one source for one group. */
+export interface Attempt {
+  readonly unread?: Unread | undefined;
+  /** Set if the result was read late: when it should have been read. */
+  readonly dueAt?: Instant | undefined;
+}
+
+/** A watched group with running members. A source that was not due has no attempt, and one that it does not use an empty one. */
+export interface CheckedGroup {
+  readonly id: GroupId;
+  readonly check?: NodeCheck | undefined;
+  readonly attempts: BySource<Attempt>;
+}
+
+const STALE_MS = 10 * 60_000;
+const STALE_INTERVALS = 3;
+
+/** The log after a sweep. It is empty for a fleet without node checks whose health was read. */
+export const nextCheckLog = (
+  before: CheckLog,
+  checked: readonly CheckedGroup[],
+  intervalMs: number,
+  now: Instant,
+): CheckLog => {
+  const staleMs = Math.max(STALE_MS, STALE_INTERVALS * intervalMs);
+  const earlier = new Map(before.groups.map(({ id, lags }) => [id, lags]));
+  const groups = checked.flatMap(({ id, check, attempts }): GroupChecks[] => {
+    const lags = bySource((source): Lag | undefined => {
+      const lag = lagAfter(earlier.get(id)?.[source], attempts[source], now - intervalMs);
+      return lag && { ...lag, stale: now - lag.since >= staleMs || undefined };
+    });
+    return lags || check ? [{ id, check, lags }] : [];
+  });
+  const slowed = bySource((source) => {
+    if (!groups.some(({ lags }) => lags?.[source]?.throttled)) return undefined;
+    const longest = checked.reduce(
+      (most, { id, attempts }) =>
+        Math.max(most, throttledGap(earlier.get(id)?.[source], attempts[source], now)),
+      0,
+    );
+    const everyMs = Math.round(longest / intervalMs) * intervalMs;
+    const known = before.slowed?.[source];
+    if (known !== undefined && known.everyMs > everyMs && now - known.at < staleMs) return known;
+    return everyMs > intervalMs ? { everyMs, at: now } : undefined;
+  });
+  return { groups, ...(slowed && { slowed }) };
+};
+
+const lagAfter = (
+  before: Lag | undefined,
+  attempt: Attempt | undefined,
+  lastDueAt: Instant,
+): Lag | undefined => {
+  if (attempt === undefined) return before;
+  if (attempt.unread !== undefined) return { ...attempt.unread, since: before?.since ?? lastDueAt };
+  return attempt.dueAt === undefined ? undefined : { why: 'no sweep ran', ...before, since: attempt.dueAt };
+};
+
+/** The time between this result and the one before, if throttling came between them. */
+const throttledGap = (before: Lag | undefined, attempt: Attempt | undefined, now: Instant): number =>
+  before?.throttled && attempt !== undefined && attempt.unread === undefined
+    ? (attempt.dueAt ?? now) - before.since
+    : 0;
+
+const bySource = <Value>(
+  value: (source: keyof BySource<Value>) => Value | undefined,
+): BySource<Value> | undefined => {
+  const entries = HEALTH_SOURCES.map((source) => [source, value(source)]).filter(
+    ([, it]) => it !== undefined,
+  );
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+};
+
+export const isStale = ({ lags }: GroupChecks): boolean =>
+  HEALTH_SOURCES.some((source) => lags?.[source]?.stale);
