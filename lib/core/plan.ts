@@ -95,6 +95,8 @@ export interface Plan {
   readonly actions: readonly Action[];
   /** The members that these actions remove and that may be in service. The pass confirms its observation first. */
   readonly disrupted?: ReadonlySet<InstanceId>;
+  /** The members whose termination counts as churn. */
+  readonly churned?: ReadonlySet<InstanceId>;
   /** All work that this plan leaves undone. */
   readonly waits: readonly Wait[];
   /** The waits that are not quiet. */
@@ -109,6 +111,7 @@ export interface Plan {
   readonly evacuating?: true;
   readonly outage?: Outage;
   readonly zoneFailure?: ZoneFailure;
+  readonly churn?: GroupStatus['churn'];
   /** Missing + unwell + surplus + outdated. Surplus does not count if it is protected, waits for `ScaleInTimeout`, or the group has `Scaling`. */
   readonly divergence: number;
   readonly converged: boolean;

@@ -23,6 +23,7 @@ export const WAIT_REASONS = {
   'repair-off': {},
   'scale-in-timeout': {},
   'rebalance-pause': {},
+  churn: {},
   'back-off': {},
   'launch-turn': {},
   capacity: {},

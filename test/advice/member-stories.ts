@@ -1,6 +1,7 @@
 import type { MemberCause } from '../../lib/core/state/cause.js';
 import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario-specs.js';
 import { failZone, reclaimSpot } from '../support/shared-failures.js';
+import { CHURN_STORIES } from './churn-stories.js';
 import { type Ec2Story, fault, ID, type Stories, start } from './story.js';
 
 const web = spreadCattle(ID, 3);
@@ -66,6 +67,7 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     },
     steps: ['edit Spot.Fallback'],
   },
+  ...CHURN_STORIES,
   'repair-disabled': {
     group: cattle(ID, 2, { properties: { Repair: { Enabled: false } } }),
     begin: (world, [member]) => {

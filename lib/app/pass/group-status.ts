@@ -89,6 +89,7 @@ const stateFacts = (state: PassState, plan: Plan): Partial<GroupStatus> => {
     ...(isRolling(plan.rollout) && plan.rollout.waitsFor ? { waitsFor: plan.rollout.waitsFor } : {}),
     ...(plan.outage && { outage: plan.outage }),
     ...(plan.zoneFailure && { zoneFailure: plan.zoneFailure }),
+    ...(plan.churn && { churn: plan.churn }),
     ...(plan.evacuating ? { evacuating: true } : {}),
   };
 };

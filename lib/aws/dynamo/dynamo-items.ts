@@ -119,6 +119,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   provisionedAt: undefined,
   missedSince: undefined,
   endingSince: undefined,
+  churnReason: undefined,
 };
 
 /**

@@ -15,6 +15,7 @@ export const EVENT_NAMES = [
   'group.throttled',
   'group.tagged',
   'group.tags-refused',
+  'group.churning',
   'group.unwatched',
   'group.observed',
   'group.not-observed',

@@ -27,6 +27,16 @@ export interface Outage {
   readonly overdue?: true;
 }
 
+/** The facts about churn that the members' records lack. */
+export interface ChurnMemory {
+  /** Set while the group is churning. */
+  readonly since?: Instant;
+  /** The end of the last successful rollout that followed a young end. */
+  readonly clearedAt?: Instant;
+  /** When the size last decreased while a member was young. */
+  readonly shrunkAt?: Instant;
+}
+
 /** The counts for `group ls` and the fleet's metrics. */
 interface StatusCounts {
   /** The revision that the counts refer to. */
@@ -44,6 +54,7 @@ interface StatusCounts {
   readonly divergentUntil?: Instant;
   readonly outage?: Outage;
   readonly zoneFailure?: ZoneFailure;
+  readonly churn?: ChurnMemory;
   /** The group scales automatically, and `declared` is its current desired size. */
   readonly scales?: true;
   /** For a group that scales only by schedules: the `sizingHash` of the revision that `declared` follows from. */

@@ -238,6 +238,8 @@ export interface InstanceRecord {
   readonly goneAt?: Instant;
   /** Holdfast ordered the termination, so it does not count as a failure. */
   readonly destroyedByUs: boolean;
+  /** The reason for that termination, if it counts as churn. */
+  readonly churnReason?: string;
   /** When the instance was first known to be shutting down. */
   readonly endingSince?: Instant;
   /** EC2's notice that it will reclaim the instance (Spot interruption, retirement), or its recommendation to move it. */

@@ -41,6 +41,7 @@ export type MemberEvent =
   | { readonly kind: 'warm-started'; readonly order: StartOrder }
   | { readonly kind: 'warm-unfit'; readonly reason: string }
   | { readonly kind: 'termination-ordered' | 'failure-counted' }
+  | { readonly kind: 'termination-judged'; readonly churnReason: string | undefined }
   | { readonly kind: 'termination-accepted'; readonly state: InstanceState };
 
 /** An unhealthy member keeps the start of its grace across a gap in the answers that is no longer than this. */
@@ -174,6 +175,8 @@ const changeBy = (record: InstanceRecord, event: MemberEvent, now: Instant): Cha
       return { warm: 'unfit', healthReason: `cannot be started: ${event.reason}` };
     case 'termination-ordered':
       return { destroyedByUs: true };
+    case 'termination-judged':
+      return { churnReason: event.churnReason };
     case 'termination-accepted':
       return {
         destroyedByUs: true,

@@ -4,6 +4,7 @@ import { isNeverListed, isStaying, isUnaccounted } from '../member/standing.js';
 import type { Problem, ProblemName } from '../state/problem.js';
 import type { Wait } from '../wait.js';
 import { zoneProblem } from '../zones/zone-problem.js';
+import { churnProblem } from './churn/churn.js';
 import { diskProblems } from './disk-problems.js';
 import { addressKey } from './launch/address-holder.js';
 import { launchesFailing, launchOptionFailing } from './launch/launch-problems.js';
@@ -120,6 +121,7 @@ const FINDERS: readonly Finder[] = [
   healthUnknown,
   noVerdict,
   zoneProblem,
+  churnProblem,
   instanceStopped,
   retainedProblem,
   neverListed,

@@ -14,6 +14,7 @@ import type { Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
 import { countMembers } from '../state/count-members.js';
 import { deferred, launchWait, quiet, type Wait } from '../wait.js';
+import { churnedBy } from './churn/young-ends.js';
 import { countsOf, protectedSurplus, standingPets } from './divergence.js';
 import { findProblems, isEvacuating } from './find-problems.js';
 import { heldBack } from './holding.js';
@@ -52,7 +53,7 @@ export const planGroup = (
   const group = withClosedPools(record, revisions, observed.members, now);
   const { group: serving, members, warm } = splitWarmPool(group, observed, now);
   const launchesBlocked = whyDuplicatesBlock(observed) ?? whyLaunchesAreBlocked(group, observed.members, now);
-  const given = { group: serving, observed: { ...observed, members }, now, launchesBlocked };
+  const given = { group: serving, observed: { ...observed, members }, now, launchesBlocked, warm };
   const { plan, situation } = afterEndedRollout(given, declared, atSettledSize(given, declared));
   const hasPool = declared.spec.warm !== undefined || warm.length > 0 || serving !== group;
   const usable = fallbackLimitOf(group) === undefined ? observed.steady : undefined;
@@ -74,7 +75,7 @@ export const planGroup = (
   };
 };
 
-type Facts = Pick<Situation, 'group' | 'observed' | 'now' | 'launchesBlocked'>;
+type Facts = Pick<Situation, 'group' | 'observed' | 'now' | 'launchesBlocked' | 'warm'>;
 
 interface Planned {
   readonly plan: Draft;
@@ -173,6 +174,8 @@ const planMembers = (facts: Facts, declared: Revision, scaleInHeld: string | und
     problems: findProblems(situation),
     ...(isEvacuating(situation) ? { evacuating: true as const } : {}),
     ...(outage && { outage }),
+    ...(situation.churn && { churn: situation.churn.stored }),
+    ...churnedBy(situation, decided),
     ...(situation.failingZone && { zoneFailure: situation.failingZone.stored }),
     divergence,
     converged: counts.surplus === 0 && isConverged(situation, divergence, decided),

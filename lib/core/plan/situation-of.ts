@@ -9,6 +9,7 @@ import { budgetOf } from '../spec/amount.js';
 import { declaredSize, type Revision } from '../spec/group-spec.js';
 import { failingZoneOf } from '../zones/failing-zone.js';
 import { breakerState } from './breaker.js';
+import { churnOf } from './churn/churn.js';
 import { candidatesOf } from './launch/candidate.js';
 import { openPools } from './launch/holds.js';
 import { recordBoots } from './launch/record-boots.js';
@@ -19,7 +20,7 @@ import { zonesLeft } from './zones-left.js';
 
 /** Computes the input of all parts of a plan, once, after the rollout has been advanced. */
 export const situationOf = (
-  given: Pick<Situation, 'group' | 'revision' | 'scaled' | 'observed' | 'now' | 'launchesBlocked'>,
+  given: Pick<Situation, 'group' | 'revision' | 'scaled' | 'observed' | 'now' | 'launchesBlocked' | 'warm'>,
   { members, facts, advanced, fallback, untried }: RolloutStep,
 ): Situation => {
   const { group, revision, scaled, observed, now, launchesBlocked } = given;
@@ -50,7 +51,7 @@ export const situationOf = (
   const roll = advanced && rollOf({ ...advanced, ...cap }, group, facts, fallback, revision);
   const breaker = breakerState(group.breaker, elsewhere, spec, now, group.breakerOverrideUntil);
   const { backoff, fallbackBackoff } = failed;
-  return {
+  const situation: Situation = {
     group: {
       ...group,
       noRoom: holds,
@@ -87,7 +88,10 @@ export const situationOf = (
     breaker,
     ...failed,
     now,
+    warm: given.warm,
   };
+  const churn = churnOf(situation);
+  return churn === undefined ? situation : { ...situation, churn };
 };
 
 /** A held rollout launches no more of its target revision, unless there is no steady revision or the group has converged on the target. */

@@ -13,6 +13,7 @@ import { type Allocation, declaredSize, type GroupSpec, type Revision } from '..
 import type { Wait } from '../wait.js';
 import type { FailingZone } from '../zones/failing-zone.js';
 import type { BreakerState } from './breaker.js';
+import type { Churn } from './churn/churn.js';
 import type { ZonesLeft } from './zones-left.js';
 
 /** The input of all parts of a plan: one group, classified once. */
@@ -36,6 +37,9 @@ export interface Situation {
   readonly members: readonly Classified[];
   /** The effect of evacuated zones on the members. */
   readonly zones: ZonesLeft;
+  readonly churn?: Churn | undefined;
+  /** The members of the warm pool, which `members` and `observed` leave out. */
+  readonly warm?: Observation['members'];
   readonly failingZone?: FailingZone | undefined;
   /** Why nothing may be launched; see `whyLaunchesAreBlocked`. */
   readonly launchesBlocked?: string | undefined;

@@ -34,6 +34,10 @@ export type MemberCause =
   | 'zone-avoided'
   /** Spot instances are reclaimed again and again before they are healthy. */
   | 'spot-reclaimed'
+  /** Young instances keep failing, being terminated outside Holdfast, or being replaced although they work. */
+  | 'failing-young'
+  | 'terminated-young'
+  | 'replaced-young'
   | 'repair-disabled'
   | 'health-unknown'
   | 'target-group-missing'

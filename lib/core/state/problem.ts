@@ -56,6 +56,7 @@ const PROBLEMS = {
   diverged: { cause: 'unknown' },
   'no healthy target': { cause: 'no-healthy-target', level: 'warning', afterMinutes: 3 },
   'zone failing': { cause: 'zone-failing', level: 'warning' },
+  churning: { cause: 'failing-young', level: 'warning', event: 'group.churning' },
   throttled: { cause: 'throttled', level: 'warning', afterMinutes: 10, event: 'group.throttled' },
   'instance hanging': {
     cause: 'instance-hanging',

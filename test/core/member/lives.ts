@@ -116,6 +116,7 @@ export const play = ({ warm, steps }: Life, words = 'checked'): readonly Moment[
     if (kind === 'miss') apply({ kind: 'read-missing' });
     if (kind === 'event') apply({ kind: 'ec2-event', event: { state: earlier.truth.state, at: earlier.at } });
     if (kind === 'order' && mayEnd) apply({ kind: 'termination-ordered' });
+    if (kind === 'order' && mayEnd) apply({ kind: 'termination-judged', churnReason: 'surplus' });
     if (!isMember) continue;
     if (kind === 'report')
       apply(record.reported ? { kind: 'report-withdrawn' } : { kind: 'reported', at: now });

@@ -103,8 +103,20 @@ export const writeOrders = async (
   if (standing.size > 0) await markStandby(state);
   const counted = new Set(plan.failuresCounted);
   await saveEvents(state, ({ id }) => counted.has(id) && { kind: 'failure-counted' });
+  await markChurn(state, plan);
   await publishOrderEvents(state);
   return orders;
+};
+
+/** Marks the members whose termination counts as churn. One that an earlier drain has kept loses its mark if the cause is another now. */
+const markChurn = (state: PassState, { actions, churned }: Plan): Promise<void> => {
+  const reasons = new Map(
+    actions.flatMap((it) => (it.kind === 'destroy' ? [[it.instance, it.brief ?? it.reason] as const] : [])),
+  );
+  return saveEvents(state, ({ id, health, healthReason }) => {
+    const why = health === 'unhealthy' ? healthReason : reasons.get(id);
+    return reasons.has(id) && { kind: 'termination-judged', churnReason: churned?.has(id) ? why : undefined };
+  });
 };
 
 /** A termination cancels the start order of the same instance. */

@@ -31,8 +31,18 @@ export const diagnose = async (state: PassState, problem: Problem): Promise<Prob
     why: `${problem.why}${bound}`,
     ...(cause !== given && { cause }),
     ...(isSuspect && OF_CONFIG.includes(cause.kind) && { canRollBack: true }),
+    ...(followsRollout(state, cause) && { canRollBack: true }),
   };
 };
+
+const RECENT_ROLLOUT_MS = 6 * 3_600_000;
+
+/** A release whose instances fail some minutes after their boot has converged, and is suspect nevertheless. */
+const followsRollout = ({ group }: PassState, { kind, since = 0 }: Cause): boolean =>
+  kind === 'failing-young' &&
+  group.rollout?.isRollback === false &&
+  since < (group.rollout.endedAt ?? since) + RECENT_ROLLOUT_MS &&
+  !('why' in rollbackTarget(group));
 
 /** The causes whose steps include a rollback. */
 const OF_CONFIG: readonly CauseKind[] = [

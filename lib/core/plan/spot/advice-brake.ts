@@ -1,6 +1,7 @@
 import type { Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
 import { deferred } from '../../wait.js';
+import { churnPause } from '../churn/churn.js';
 import type { Due, Progress } from '../remove/removal.js';
 import type { Situation } from '../situation.js';
 
@@ -42,7 +43,9 @@ export const advisedMembers = (situation: Situation, members: readonly Classifie
 
 /** In a group with `Spot`, its key `OnRebalance` decides instead. */
 export const dueForAdvice = (situation: Situation, { present }: Progress): readonly Due[] =>
-  situation.spec.spot === undefined ? advisedMembers(situation, present) : [];
+  situation.spec.spot === undefined
+    ? advisedMembers(situation, present).map((due) => ({ ...due, held: due.held ?? churnPause(situation) }))
+    : [];
 
 /** The status line of the pause, in a group that follows recommendations. */
 export const adviceLine = (situation: Situation): string | undefined => {

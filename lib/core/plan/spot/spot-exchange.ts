@@ -8,6 +8,7 @@ import { isHeld, isRolling } from '../../rollout.js';
 import type { Market } from '../../spec/group-spec.js';
 import { marketsOf } from '../../spec/markets.js';
 import { type Blocker, deferred } from '../../wait.js';
+import { churnPause } from '../churn/churn.js';
 import { holdsOn, openPools } from '../launch/holds.js';
 import type { Due, Pace, Progress } from '../remove/removal.js';
 import { removalOrder } from '../remove/removal-order.js';
@@ -106,7 +107,7 @@ export const exchangePace = (
     present.slice(0, size).every(({ bucket }) => bucket === 'healthy');
   if (first === undefined || !isSettled) return { most: 0, blocker };
   if (present.length === size) {
-    const held = whyNotBegun(situation, first, marketFor(situation, present, first));
+    const held = churnPause(situation) ?? whyNotBegun(situation, first, marketFor(situation, present, first));
     return held === undefined ? { most: 1, blocker } : { most: 0, blocker: held };
   }
   // A scale-in by one looks like the end of an exchange, so its limits apply.

@@ -3,12 +3,14 @@ import { targetGroupName } from '../../text/target-group-name.js';
 import type { MemberCause } from '../cause.js';
 import {
   type Advice,
+  bootOutput,
   change,
   checkMembers,
   describe,
   ec2,
   edit,
   events,
+  type Incident,
   losing,
   rollBack,
   run,
@@ -21,6 +23,9 @@ const fixCommonCause = change(
   'dependency',
   'fix what the failing instances share, such as a network, a service or the health check',
 );
+
+const waitForQuiet = ({ retryAt }: Incident) =>
+  wait('the warning ends an hour after the last loss, or with a successful rollout', retryAt);
 
 export const MEMBER_ADVICE: Advice<MemberCause> = {
   'members-failing': (it) => [checkMembers(it), fixCommonCause],
@@ -63,6 +68,27 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
       'allow more instance types, and remove RunInstancesInput.InstanceType',
     ),
   ],
+  'failing-young': (it) => [
+    rollBack(it),
+    events(it),
+    bootOutput(it),
+    edit(
+      it,
+      'Instance.Properties',
+      'correct or undo what makes instances fail after their boot, here or in Flavor',
+    ),
+    fixCommonCause,
+    waitForQuiet(it),
+  ],
+  'terminated-young': (it) => [
+    change(
+      'automation',
+      `find the tool or person that terminated ${it.instance}${it.plugin === undefined ? ' in CloudTrail' : ''}, and exempt the group`,
+    ),
+    events(it),
+    waitForQuiet(it),
+  ],
+  'replaced-young': (it) => [events(it), describe(it), waitForQuiet(it)],
   'repair-disabled': (it) => [unhealthy(it), terminate(it, 'you cannot repair it in place')],
   'health-unknown': (it) => [
     checkMembers(it),
