@@ -15,6 +15,7 @@ export const WAIT_REASONS = {
   adoption: { polled: true },
   protection: {},
   zone: {},
+  'zone-unstable': {},
   successor: {},
   rollout: {},
   breaker: {},

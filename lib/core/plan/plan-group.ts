@@ -14,6 +14,7 @@ import type { Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
 import { countMembers } from '../state/count-members.js';
 import { deferred, launchWait, quiet, type Wait } from '../wait.js';
+import { settlingWaits } from '../zones/settling-zone.js';
 import { churnedBy } from './churn/young-ends.js';
 import { countsOf, protectedSurplus, standingPets } from './divergence.js';
 import { findProblems, isEvacuating } from './find-problems.js';
@@ -159,6 +160,7 @@ const planMembers = (facts: Facts, declared: Revision, scaleInHeld: string | und
   const waits = [
     ...(held === undefined ? decided.waits : heldWaits(decided, held)),
     ...laterGrowth(situation),
+    ...settlingWaits(situation.failingZone),
   ];
   const acting = held === undefined && acts(decided);
   const waiting = waitingOf(situation, waits, acting);
@@ -267,6 +269,7 @@ const isConverged = (situation: Situation, divergence: number, { actions }: Part
     group.orders.length === 0 &&
     standingPets(situation) === 0 &&
     situation.zones.leaving.size === 0 &&
+    situation.failingZone?.stored.settling === undefined &&
     !members.some((entry) => (isStaying(entry) || isAside(entry)) && named.has(entry.member.id)) &&
     members.every(
       (entry) =>

@@ -22,23 +22,34 @@ const isExplained = ({ member, bucket, standby, failedHook }: Classified): boole
   failedHook !== undefined ||
   (member.state === 'stopped' || member.state === 'stopping' ? stopCause(member) !== undefined : false);
 
-/** The zone that all failures share, with the members that prove it: at least two, while the members elsewhere are healthy or new. */
+/** A check that was denied or throttled says nothing about the member's zone. */
+export const wasChecked = ({ member }: Classified): boolean => member.unasked === undefined;
+
+/**
+ * The zone that all failures share, with the members that prove it: at least two, while the members elsewhere are healthy or new.
+ * `known`: the zone that an earlier plan has found.
+ */
 export const findFailingZone = (
   members: readonly Classified[],
+  known: string | undefined,
   now: Now,
 ): { readonly zone: string; readonly failed: readonly Classified[] } | undefined => {
-  const suspects = members.filter((entry) => isFailing(entry) || wasRepaired(entry));
+  const suspects = members.filter((entry) => (isFailing(entry) && wasChecked(entry)) || wasRepaired(entry));
   if (suspects.length < 2) return undefined;
   const live = suspects.filter(isStaying);
   const zone = (live[0] ?? suspects.at(-1))?.member.zone;
   const isThere = ({ member }: Classified) => member.zone === zone;
   if (zone === undefined || !live.every(isThere)) return undefined;
-  const healthy = members.filter(({ bucket }) => bucket === 'healthy');
-  const peers = healthy.filter((entry) => !isThere(entry));
-  const lastBoot = healthy.reduce((at, it) => (isThere(it) ? Math.max(at, it.member.launchedAt) : at), 0);
+  const peers = members.filter((entry) => entry.bucket === 'healthy' && !isThere(entry));
+  const lastBoot = members.reduce(
+    (at, it) => (isThere(it) && it.member.everHealthy ? Math.max(at, it.member.launchedAt) : at),
+    0,
+  );
   const candidates = suspects.filter(
     (entry) =>
-      isThere(entry) && hasPeer(entry, peers) && (isStaying(entry) || lastBoot < entry.member.healthSince),
+      isThere(entry) &&
+      hasPeer(entry, peers, zone === known) &&
+      (isStaying(entry) || lastBoot < entry.member.healthSince),
   );
   if (candidates.length < 2) return undefined;
   const failed = candidates.filter((entry) => counts(entry, now));
@@ -56,14 +67,19 @@ const wasRepaired = (entry: Classified): boolean =>
   !isExplained(entry);
 
 /**
- * A healthy member elsewhere rules out the config as the cause. For an instance that was never healthy it must be as new, since
- * something that only a boot needs may have broken.
+ * Only a healthy member elsewhere with the same config rules out the config. It must have run when the member failed, or the zone that
+ * is repaired last would be blamed. For an instance that was never healthy it must be as new, since something that only a boot needs
+ * may have broken. A zone that is known to fail stays so when those peers are replaced.
  */
-const hasPeer = ({ member, outdated }: Classified, peers: readonly Classified[]): boolean =>
+const hasPeer = ({ member, outdated }: Classified, peers: readonly Classified[], isKnown: boolean): boolean =>
   peers.some(
     (peer) =>
-      (outdated || !peer.outdated) &&
-      (member.everHealthy || peer.member.launchedAt >= member.launchedAt - TOGETHER_MS),
+      (isKnown
+        ? outdated || !peer.outdated
+        : peer.outdated === outdated && peer.member.configHash === member.configHash) &&
+      (member.everHealthy
+        ? isKnown || peer.member.launchedAt <= member.healthSince
+        : peer.member.launchedAt >= member.launchedAt - TOGETHER_MS),
   );
 
 const counts = ({ bucket, member, graceEndsAt }: Classified, now: Now): boolean => {

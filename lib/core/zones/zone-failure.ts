@@ -6,6 +6,8 @@ export interface ZoneFailure {
   /** The most members that were failing there at once, and the group's size then. */
   readonly most: number;
   readonly size: number;
+  /** Set while recovered members keep their stand-ins: how many others still fail, and since when. */
+  readonly settling?: { readonly failing: number; readonly since: Instant };
   /** When the last of them was removed. */
   readonly emptiedAt?: Instant;
 }

@@ -47,10 +47,10 @@ describe('a group is churning', () => {
   });
 
   it('until an hour has been quiet, even if older records have expired', () => {
-    const after = (ms: number) =>
+    const planAfter = (ms: number) =>
       plan({}, [...OLD, ...lost(1)], withStatus({ churn: { since: NOON } }), NOON + ms);
-    expect(after(59 * MINUTE)).toMatchObject({ churn: { since: NOON }, lookAgainAt: NOON + HOUR });
-    expect(warning(after(HOUR))).toBeUndefined();
+    expect(planAfter(59 * MINUTE)).toMatchObject({ churn: { since: NOON }, lookAgainAt: NOON + HOUR });
+    expect(warning(planAfter(HOUR))).toBeUndefined();
   });
 
   it('until a rollout succeeds, also when another follows', () => {
@@ -132,13 +132,14 @@ describe('churn', () => {
     ['a Spot exchange', { spot: {} }, OLD],
     ['a rebalance', {}, [advised, ...OLD.slice(1)]],
   ])('delays %s by 15 minutes', (_, declared, members) => {
-    const after = (minutes: number) => plan(declared, [...members, ...lost(3)], {}, NOON + minutes * MINUTE);
-    expect(after(14)).toMatchObject({
+    const planAfter = (minutes: number) =>
+      plan(declared, [...members, ...lost(3)], {}, NOON + minutes * MINUTE);
+    expect(planAfter(14)).toMatchObject({
       actions: [],
       waits: [{ reason: 'churn' }],
       lookAgainAt: NOON + 15 * MINUTE,
     });
-    expect(launched(after(15))).toBe(1);
+    expect(planAfter(15).actions).toHaveLength(1);
   });
 
   it('delays neither a refill nor growth', () => {

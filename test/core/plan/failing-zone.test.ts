@@ -2,15 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { rolloutId } from '../../../lib/core/base/ids.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
+import type { Plan } from '../../../lib/core/plan.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import {
+  destroyed,
   groupOf,
   healthy,
   MINUTE,
   NOON,
   revisionOf,
+  terminated,
   unhealthy,
   unknown,
+  V2,
   ZONES,
 } from '../../support/planner-samples.js';
 
@@ -38,5 +42,80 @@ describe('planGroup, when two members of one zone fail', () => {
     const { actions, problems } = plan(bound, [...failed, ...others]);
     expect(actions).toEqual([]);
     expect(problems).toMatchObject([{ name: 'zone failing', cause: { resource: 'a', count: 0 } }]);
+  });
+});
+
+describe('planGroup blames no zone', () => {
+  const failed = ['i-1', 'i-2'].map((id) => unhealthy(id, 5 * MINUTE, inZone('a')));
+  const repaired = terminated('i-0', 6 * MINUTE, {
+    ...inZone('a'),
+    destroyedByUs: true,
+    health: 'unhealthy',
+    healthSince: NOON - 7 * MINUTE,
+  });
+
+  it.each([
+    ['for the last members of a bad config', [...failed.map((it) => ({ ...it, configHash: V2 })), ...others]],
+    [
+      'for the last members that repair reaches',
+      [...failed, ...others.map((it) => ({ ...it, launchedAt: NOON - MINUTE }))],
+    ],
+    [
+      'when a successor there has been healthy',
+      [repaired, unhealthy('i-1', MINUTE, { ...inZone('a'), launchedAt: NOON - 6 * MINUTE }), ...others],
+    ],
+    [
+      'for checks that were throttled',
+      [...silentFor(5 * MINUTE).map((it) => ({ ...it, unasked: 'throttled' as const })), ...others],
+    ],
+  ])('%s', (_, members) => {
+    expect(plan(four, members).zoneFailure).toBeUndefined();
+  });
+});
+
+describe('the stand-ins of a zone that has recovered', () => {
+  const standIns = ['b', 'c'].map((zone) => healthy(`i-new-${zone}`, { ...inZone(zone), launchedAt: NOON }));
+  /** The last of several plans, each at a minute, with so many failing members, and at a size. */
+  const planAfter = (...steps: readonly (readonly [number, number, number?])[]): Plan =>
+    steps.reduce(
+      ({ zoneFailure, counts: { declared } }, [minute, failing, size = 4]) => {
+        const there = ['i-1', 'i-2'].map((id, at) =>
+          at < failing ? unknown(id, 5 * MINUTE, inZone('a')) : healthy(id, inZone('a')),
+        );
+        const group = groupOf({ status: { ...groupOf().status, zoneFailure, declared } });
+        const members = [...there, ...others, ...standIns];
+        return planGroup(
+          group,
+          revisionOf({ size, pools: ZONES }),
+          { members, foreign: [] },
+          NOON + minute * MINUTE,
+        );
+      },
+      plan(four, [...silentFor(5 * MINUTE), ...others]),
+    );
+
+  it('stay for 15 minutes, and are no divergence', () => {
+    expect(planAfter([1, 0], [15, 0])).toMatchObject({
+      actions: [],
+      problems: [],
+      divergence: 0,
+      converged: false,
+      undone: [{ reason: 'zone-unstable', work: { count: 2 } }],
+      lookAgainAt: NOON + 16 * MINUTE,
+    });
+    expect(destroyed(planAfter([1, 0], [16, 0]))).toEqual(expect.arrayContaining(['i-new-b', 'i-new-c']));
+  });
+
+  it.each([1, 2])('get that time again when %i members fail again', (failing) => {
+    expect(planAfter([1, 0], [10, failing]).actions).toEqual([]);
+    expect(planAfter([1, 0], [10, failing], [12, 0], [26, 0]).actions).toEqual([]);
+  });
+
+  it('do not all stay for one member that never recovers', () => {
+    expect(destroyed(planAfter([1, 1], [16, 1], [17, 1]))).toHaveLength(1);
+  });
+
+  it('do not delay a smaller size', () => {
+    expect(destroyed(planAfter([1, 0], [2, 0, 3]))).toHaveLength(3);
   });
 });
