@@ -3,11 +3,12 @@ import type { FleetProblemView } from '../api-views.js';
 import { failureProblems } from '../failures/failure-problems.js';
 import type { Runtime } from '../runtime.js';
 import { foreignNotices } from './foreign-notices.js';
+import { healthAgeProblems } from './health-age-problems.js';
 import { uploadProblems } from './upload-problems.js';
 
 type Finder = (runtime: Runtime, groups: readonly GroupSummary[]) => Promise<readonly FleetProblemView[]>;
 
-const FINDERS: readonly Finder[] = [uploadProblems, foreignNotices, failureProblems];
+const FINDERS: readonly Finder[] = [healthAgeProblems, uploadProblems, foreignNotices, failureProblems];
 
 /** The problems that no single group's record holds. */
 export const fleetProblems: Finder = async (runtime, groups) =>

@@ -62,7 +62,8 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
       const seen = await followGroup(run, group, sourcesOf(group, provider), hintWait, wake);
       const check = await provider.nextCheck(group);
       const runs = seen.instances?.value?.some(isChecked) ?? group.status.instances > 0;
-      return group.watch === 'watched' && runs ? [{ id: group.id, check, attempts: seen }] : [];
+      const unlisted = seen.instances?.unread && true;
+      return group.watch === 'watched' && runs ? [{ id: group.id, check, unlisted, attempts: seen }] : [];
     }),
   );
   dueLaunchChecks(runtime, groups, now).forEach(wake);

@@ -32,6 +32,8 @@ export interface Lag extends Unread {
   readonly since: Instant;
   /** That is too long ago. */
   readonly stale?: true;
+  /** The group's instances could not be listed, which `status` reports instead. */
+  readonly unlisted?: true;
 }
 
 /** The state of one group's node checks. */

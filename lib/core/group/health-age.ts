@@ -20,6 +20,7 @@ export interface Attempt {
 export interface CheckedGroup {
   readonly id: GroupId;
   readonly check?: NodeCheck | undefined;
+  readonly unlisted?: true | undefined;
   readonly attempts: BySource<Attempt>;
 }
 
@@ -35,10 +36,10 @@ export const nextCheckLog = (
 ): CheckLog => {
   const staleMs = Math.max(STALE_MS, STALE_INTERVALS * intervalMs);
   const earlier = new Map(before.groups.map(({ id, lags }) => [id, lags]));
-  const groups = checked.flatMap(({ id, check, attempts }): GroupChecks[] => {
+  const groups = checked.flatMap(({ id, check, attempts, unlisted }): GroupChecks[] => {
     const lags = bySource((source): Lag | undefined => {
       const lag = lagAfter(earlier.get(id)?.[source], attempts[source], now - intervalMs);
-      return lag && { ...lag, stale: now - lag.since >= staleMs || undefined };
+      return lag && { ...lag, unlisted, stale: now - lag.since >= staleMs || undefined };
     });
     return lags || check ? [{ id, check, lags }] : [];
   });

@@ -137,6 +137,11 @@ export class Alarms extends Construct {
         fleetMetric(stackTag, 'CertificatesEnding', Stats.MAXIMUM),
       ),
       this.#alarm(
+        'HealthStale',
+        `Holdfast ${stackTag}: a group's health has not been read for too long; run holdfast status. ${runbook('HealthStale')}`,
+        fleetMetric(stackTag, 'HealthStale', Stats.MAXIMUM),
+      ),
+      this.#alarm(
         'SweepMissing',
         `Holdfast ${stackTag}: the sweep has not run for five minutes, so the fleet is not checked. ${runbook('SweepMissing')}`,
         functions.sweep.metricInvocations({ period: MINUTE, statistic: Stats.SUM }),

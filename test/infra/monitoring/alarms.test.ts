@@ -44,6 +44,7 @@ describe('alarms', () => {
       ['RolloutsStuck', 'RolloutsStuck'],
       ['QuorumsLost', 'QuorumsLost'],
       ['BackupsLate', 'BackupsLate'],
+      ['HealthStale', 'HealthStale'],
     ] as const) {
       expect(named(id)).toMatchObject({
         Namespace: 'Holdfast',

@@ -1,0 +1,85 @@
+import type { GroupId } from '../../core/base/ids.js';
+import { type CheckLog, HEALTH_SOURCES, type HealthSource } from '../../core/group/check-log.js';
+import { change, inspect, type Step } from '../../core/state/advice/step.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import type { FleetProblemView } from '../api-views.js';
+import { commandsOf, stepView } from '../problem-views.js';
+import type { Runtime } from '../runtime.js';
+import { iso } from './iso.js';
+
+const NAMES: Readonly<Record<HealthSource, string>> = {
+  status: 'status checks',
+  targets: 'target health',
+  nodes: 'node checks',
+};
+
+const RAISE_RATE = change(
+  'rate-limit',
+  "reduce the account's other calls to this API, ask AWS Support for a higher rate, or raise probeInterval",
+);
+
+/** For each source of health: the groups whose health is stale, and the interval of reads that the rate has slowed. */
+export const healthAgeProblems = async (
+  { store }: Pick<Runtime, 'store'>,
+  groups: readonly GroupSummary[],
+): Promise<readonly FleetProblemView[]> => {
+  const log = await store.checkLog();
+  const watched = groups.filter(({ watch }) => watch === 'watched');
+  const ids = new Set(watched.map(({ id }) => id));
+  return HEALTH_SOURCES.flatMap((source) => [...stale(log, source, ids), ...slowed(log, source, watched)]);
+};
+
+const stale = (
+  log: CheckLog,
+  source: HealthSource,
+  watched: ReadonlySet<GroupId>,
+): readonly FleetProblemView[] => {
+  const lagging = log.groups.flatMap(({ id, lags }) => {
+    const lag = lags?.[source];
+    return lag?.stale && !lag.unlisted && watched.has(id) ? [{ id, ...lag }] : [];
+  });
+  const [oldest] = lagging.toSorted((one, other) => one.since - other.since);
+  if (oldest === undefined) return [];
+  return [
+    {
+      Level: 'warning',
+      Name: 'health stale',
+      Cause: `the sweep has not read ${NAMES[source]} since ${iso(oldest.since)}, so failures can go unnoticed: ${oldest.why}`,
+      Groups: lagging.map(({ id }) => id),
+      Diagnosis: { Kind: 'health-stale', Resource: NAMES[source], Since: iso(oldest.since) },
+      ...stepsView([
+        oldest.throttled
+          ? RAISE_RATE
+          : change('control-plane', 'fix the cause of this error; the sweep retries by itself'),
+        inspect(`flavor healthy ${oldest.id}`, 'runs a health check on each member'),
+      ]),
+    },
+  ];
+};
+
+const slowed = (
+  log: CheckLog,
+  source: HealthSource,
+  watched: readonly GroupSummary[],
+): readonly FleetProblemView[] => {
+  const everyMs = log.slowed?.[source]?.everyMs;
+  const users = watched.filter(({ status }) =>
+    source === 'nodes' ? status.asksNodes : source === 'targets' && status.targetGroups?.length,
+  );
+  if (everyMs === undefined || users.length === 0) return [];
+  return [
+    {
+      Level: 'notice',
+      Name: 'checks slowed',
+      Cause: `the rate limit is too low for this fleet, so the sweep reads each group's ${NAMES[source]} about every ${everyMs / 60_000} minutes`,
+      Groups: users.map(({ id }) => id),
+      Diagnosis: { Kind: 'checks-slowed', Resource: NAMES[source] },
+      ...stepsView([RAISE_RATE]),
+    },
+  ];
+};
+
+const stepsView = (steps: readonly Step[]): Pick<FleetProblemView, 'Next' | 'Steps'> => {
+  const Steps = steps.map(stepView);
+  return { Next: commandsOf(Steps), Steps };
+};

@@ -1,0 +1,23 @@
+import type { InstanceId, Instant } from '../base/ids.js';
+import type { HealthReport, InstanceRecord } from './instance.js';
+import { UNKNOWN_GRACE_MS } from './standing.js';
+
+/** The members whose record still has an earlier result, because their check was throttled; with AWS's message. */
+export type Unchecked = ReadonlyMap<InstanceId, string>;
+
+/**
+ * A throttled check changes no verdict, and ends no silence. It is recorded only for a member without either, so that the end of its
+ * grace is no failed launch.
+ */
+export const uncheckedOf = (
+  records: readonly InstanceRecord[],
+  reports: ReadonlyMap<InstanceId, HealthReport>,
+  now: Instant,
+): Unchecked =>
+  new Map(
+    records.flatMap(({ id, health, healthSince, everHealthy, unreached }) => {
+      const report = reports.get(id);
+      const isKept = health === 'unknown' ? unreached && now >= healthSince + UNKNOWN_GRACE_MS : everHealthy;
+      return report?.unasked === 'throttled' && isKept ? [[id, report.reason]] : [];
+    }),
+  );
