@@ -42,7 +42,7 @@ import { knownGroup } from './require-group.js';
 import { rolloutView, untriedView } from './rollout-view.js';
 import { shortView } from './short-view.js';
 import { withSignedRollback } from './signed-advice.js';
-import { currentSweepFailure, pluginUnobservedSince, unobservedSince } from './unobserved.js';
+import { currentSweepFailure, groupUnobservedSince, unobservedSince } from './unobserved.js';
 
 /** Describes a group from the store alone, as the last passes observed it. */
 export const describe = async (
@@ -50,9 +50,11 @@ export const describe = async (
   { ID, Fresh }: Params<'Group.DescribeGroup'>,
 ): Promise<GroupView> => {
   const record = await (Fresh ? wakeAndRead(runtime, ID) : knownGroup(runtime, ID));
+  const fleetSince = record.watch === 'watched' ? await unobservedSince(runtime) : undefined;
+  const sweepFailure = fleetSince === undefined ? undefined : await currentSweepFailure(runtime);
   const unobserved =
     record.watch === 'watched'
-      ? (pluginUnobservedSince(record.status, runtime.clock.now()) ?? (await unobservedSince(runtime)))
+      ? groupUnobservedSince(record.status, fleetSince, sweepFailure, runtime.clock.now())
       : undefined;
   const now = runtime.clock.now();
   const committed = await loadRevision(runtime, record);
@@ -74,7 +76,7 @@ export const describe = async (
   const { rollout: _, rolledBack: __, ...planned } = status;
   const facts = {
     ...stored,
-    sweepFailure: unobserved === undefined ? undefined : await currentSweepFailure(runtime),
+    sweepFailure,
     status: withSignedRollback(runtime, record, {
       ...planned,
       ...rolloutState(record, record.rollout, status.rolloutProgress, now),

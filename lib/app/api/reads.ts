@@ -22,7 +22,7 @@ import { knownGroup } from './require-group.js';
 import { keptRevision } from './revision-before.js';
 import { failureView, outcomeView, untriedView } from './rollout-view.js';
 import { withSignedRollback } from './signed-advice.js';
-import { currentSweepFailure, pluginUnobservedSince, unobservedSince } from './unobserved.js';
+import { currentSweepFailure, groupUnobservedSince, unobservedSince } from './unobserved.js';
 
 export const inspect = async (
   runtime: Runtime,
@@ -60,7 +60,7 @@ export const list = async (runtime: Runtime, { ID }: Params<'Group.List'>): Prom
   return {
     ...(Fleet.length > 0 && { Fleet }),
     Groups: groups.map((group) =>
-      lineOf(runtime, group, pluginUnobservedSince(group.status, now) ?? unobserved, failure, now),
+      lineOf(runtime, group, groupUnobservedSince(group.status, unobserved, failure, now), failure, now),
     ),
   };
 };

@@ -25,6 +25,18 @@ export const currentSweepFailure = async ({
   return failure !== undefined && clock.now() - failure.at <= MAX_AGE_MS ? failure : undefined;
 };
 
-/** Since when the group's instance plugin has given no usable list, if that is too long. */
-export const pluginUnobservedSince = ({ unobserved }: GroupStatus, now: Instant): Instant | undefined =>
-  unobserved !== undefined && now - unobserved.since > MAX_AGE_MS ? unobserved.since : undefined;
+/**
+ * Since when a group has not been observed, if that is too long. A failure of EC2's status checks alone counts only for the groups
+ * that have no other health check on their nodes.
+ */
+export const groupUnobservedSince = (
+  { unobserved, asksNodes, instancePlugin }: GroupStatus,
+  fleetSince: Instant | undefined,
+  failure: SweepFailure | undefined,
+  now: Instant,
+): Instant | undefined => {
+  if (unobserved !== undefined && now - unobserved.since > MAX_AGE_MS) return unobserved.since;
+  if (failure === undefined) return fleetSince;
+  const isSpared = instancePlugin !== undefined || (failure.onlyStatusChecks && asksNodes !== undefined);
+  return isSpared ? undefined : fleetSince;
+};
