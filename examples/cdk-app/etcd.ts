@@ -45,7 +45,7 @@ class Etcd extends Stack {
             Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20, Encrypted: true } } },
           },
         },
-        Flavor: { Plugin: 'etcd', Properties: { Cluster: cluster } },
+        Flavor: { Plugin: 'etcd', Properties: { Cluster: cluster, Compaction: { KeepFor: '1h' } } },
       },
       wait: true,
       // Deleting the stack terminates the instances. The volumes stay.

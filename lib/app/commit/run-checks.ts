@@ -22,6 +22,7 @@ import type { CommitEffects } from './commit-effects.js';
 import { refusalOf, shrinkWarnings } from './commit-rules.js';
 import { explainChanges, explainMovedImages } from './explain/explain-changes.js';
 import { commandWarnings } from './explain/explain-commands.js';
+import { explainCompaction } from './explain/explain-compaction.js';
 import { explainEphemeral } from './explain/explain-ephemeral.js';
 import { explainFreeze, explainLostQuorum } from './explain/explain-holds.js';
 import { explainInPlace } from './explain/explain-in-place.js';
@@ -109,6 +110,7 @@ const CHECKS = {
   alarms: ({ begins, origin, parsed }, runtime) =>
     begins && origin.name !== 'rollback' ? checkAlarms(runtime, parsed.spec.updating.alarms) : {},
   clusterCommands: ({ before, revision }) => ({ warnings: commandWarnings(before, revision) }),
+  compaction: (commit, runtime) => ({ says: explainCompaction(commit, runtime) }),
   observeOnly: ({ revision }, runtime) => ({ warnings: observedWarnings(runtime, revision) }),
   spot: async ({ was, becomes, records }, runtime) => ({
     says: await explainSpot(runtime, was, becomes, records),

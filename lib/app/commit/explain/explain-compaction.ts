@@ -1,0 +1,25 @@
+import { isJsonObject, type Json } from '../../../core/base/json.js';
+import type { Runtime } from '../../runtime.js';
+import type { CommitEffects } from '../commit-effects.js';
+
+const NOTE =
+  'Note: etcd keeps every version of its keys until it is full, and then refuses writes. Unless its clients compact, set Compaction in its Flavor.Properties, such as {"KeepFor": "1h"}';
+
+/** A note for a new etcd group without `Compaction`. It is no warning, because some clients compact by themselves. */
+export const explainCompaction = (
+  { record, revision }: CommitEffects,
+  { flavors }: Pick<Runtime, 'flavors'>,
+): readonly string[] => {
+  const neverCompacts = (flavor: Json): boolean => {
+    const name = flavors.find(String(field(flavor, 'Plugin')))?.name;
+    const properties = field(flavor, 'Properties');
+    if (name === 'etcd') return field(properties, 'Compaction') === null;
+    const parts = field(properties, 'Flavors') ?? properties;
+    return name === 'combo' && Array.isArray(parts) && parts.some(neverCompacts);
+  };
+  const { plugin: Plugin, properties: Properties } = revision.spec.flavor;
+  const isNew = record === undefined || record.watch === 'destroyed';
+  return isNew && neverCompacts({ Plugin, Properties }) ? [NOTE] : [];
+};
+
+const field = (value: Json, name: string): Json => (isJsonObject(value) ? (value[name] ?? null) : null);
