@@ -30,7 +30,7 @@ beforeAll(async () => {
     strict: false,
     teams: {
       web: { groups: ['web-*'], clusters: ['web-*'], profiles: ['web'] },
-      ci: { groups: ['ci-*'], clusters: [], profiles: ['ci'], snapshots: ['snap-0c1*'] },
+      ci: { groups: ['ci-*'], clusters: ['ci-copy'], profiles: ['ci'], snapshots: ['snap-0c1*'] },
     },
   });
   await byAdmin(cattle('web-pay', 1, { run: as('db') }));
@@ -183,6 +183,13 @@ describe('snapshots', () => {
       pets(`${team}-copy`, ['a'], {
         run: as(team),
         instance: { Volumes: { data: { Mount: '/data', Ebs: { SnapshotId } } } },
+      }),
+    'a cluster with a leader': (team: string, SnapshotId: string) =>
+      pets(`${team}-copy`, ['10.0.1.98'], {
+        run: as(team),
+        plugin: 'cluster',
+        flavor: { ...COMMANDS, Quorum: 'leader', Stop: 'stop' },
+        instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 8, SnapshotId } } } },
       }),
     BlockDeviceMappings: (team: string, id: string) =>
       cattle(`${team}-copy`, 1, { run: { ...as(team), ...mapping(id) } }),

@@ -10,8 +10,8 @@ run_init() {
   export_variables
   export HOLDFAST_STALE=0
   [ "$Origin $Release" != 'returned stale' ] || HOLDFAST_STALE=1
-  IFS=/ read -r _ _ stack group <<<"$Path"
-  HOLDFAST_STACK=$stack HOLDFAST_GROUP=$group HOLDFAST_FOUNDS=$1 HOLDFAST_RESTORED=${2:-0} "$Init" </dev/null
+  local name=${Path#/holdfast/}
+  HOLDFAST_STACK=${name%/*} HOLDFAST_GROUP=${name##*/} HOLDFAST_FOUNDS=$1 HOLDFAST_RESTORED=${2:-0} "$Init" </dev/null
 }
 
 # Data of a member that was interrupted while founding belongs to no cluster yet.

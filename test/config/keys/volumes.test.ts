@@ -4,6 +4,7 @@ import { issueText } from '../../../lib/core/base/issue.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
 import { configHashOf } from '../../../lib/core/spec/config-hash.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
+import { COMMANDS } from '../../support/cluster-commands.js';
 
 interface More {
   readonly allocation?: JsonObject;
@@ -40,6 +41,12 @@ const container = {
   Plugin: 'containerd',
   Properties: { Image: '123456789012.dkr.ecr.eu-west-1.amazonaws.com/api:7' },
 };
+
+const SEED = { Mount: '/data', Ebs: { VolumeSize: 8, SnapshotId: 'snap-1' } };
+const inCluster = (Quorum: string): More => ({
+  allocation: MEMBERS,
+  flavor: { Plugin: 'cluster', Properties: { ...COMMANDS, Quorum, Stop: 'stop' } },
+});
 
 describe('Volumes', () => {
   it.each([
@@ -78,6 +85,17 @@ describe('Volumes', () => {
         { allocation: MEMBERS, flavor: { Plugin: 'etcd' } },
       ),
       /SnapshotId: cannot be used with the flavor "etcd"/,
+    ],
+    ['a seed of a majority', withData(SEED, inCluster('majority')), /without "Quorum": "leader"/],
+    [
+      'a seed without a size for the other members',
+      withData({ ...SEED, Ebs: { SnapshotId: 'snap-1' } }, inCluster('leader')),
+      /VolumeSize: is missing; give at least the snapshot's GiB/,
+    ],
+    [
+      'a seed for only one of two volumes',
+      withVolumes({ data: SEED, log: { ...GOOD, Mount: '/log' } }, inCluster('leader')),
+      /log.Ebs.SnapshotId: is missing/,
     ],
     [
       'no known zone',
