@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { diskFaultIn } from '../../lib/app/health/node-notes.js';
+import { diskFaultIn, oldDataIn } from '../../lib/app/health/node-notes.js';
 import { flavorScript, runFunctions } from './run-functions.js';
 
 describe('report_disk', () => {
@@ -16,6 +16,39 @@ describe('report_disk', () => {
     );
     expect([stdout, diskFaultIn(stderr, {})]).toEqual(['', state && { state, mount: '/data' }]);
   });
+});
+
+describe('report_old_data', () => {
+  const TIME = '20260102T030405Z';
+  const reported = (old: string, more = ':') =>
+    oldDataIn(
+      runFunctions(
+        flavorScript('node/data-folder.sh'),
+        `${more}; mkdir -p db/live '${old}'; head -c 100K /dev/urandom | tee db/live/a >'${old}/a'; report_old_data "$PWD/db"`,
+      ).stderr,
+    );
+
+  it.each(['db/.holdfast-old', 'db/member.old', 'db/version-2.lost', 'db.old'])(
+    'finds and measures %s',
+    (name) => {
+      expect(reported(`${name}-${TIME}`)).toEqual({
+        paths: expect.stringContaining(`/${name}-${TIME}`),
+        kib: expect.closeTo(100, -2),
+      });
+    },
+  );
+
+  it('names data that takes too long to count', () => {
+    const slow = String.raw`timeout() { printf '4\t/first\n'; return 124; }`;
+    expect(reported(`db.old-${TIME}`, slow)).toEqual({ paths: expect.any(String) });
+  });
+
+  it.each(['db/backup.old-1', `db/live x.old-${TIME}`, `db/a;b.old-${TIME}`])(
+    'offers no deletion of "%s"',
+    (name) => {
+      expect(reported(name)).toBeUndefined();
+    },
+  );
 });
 
 describe('server_error', () => {

@@ -132,3 +132,22 @@ describe('a snapshot of a cluster with a leader', () => {
     expect(sets(world)[1]).toMatchObject({ restoredFrom: data });
   });
 });
+
+describe('data that a member sets aside', () => {
+  story('is in the plan, in one event, and in the advice for a full disk', async (world) => {
+    await committed(world, 'live', LIVE.slice(0, 2));
+    const unused = volumesOf(world, 'live').find(({ tags }) => tags['infrakit.logical_id'] === LIVE[2]);
+    expect(await committed(world, 'live', LIVE)).toContain(`old data on ${unused?.id} is set aside`);
+    const { id = '' } = world.members('live').find(({ privateIp }) => privateIp === LIVE[2]) ?? {};
+    world.software().setDisk(id, 'full');
+    await world.clock.advance(10 * MINUTES);
+    const events = (await world.events('live')).filter(({ event }) => event === 'cluster.data-set-aside');
+    expect(events).toMatchObject([{ instance: id }]);
+    for (const text of [events, await world.api('Group.List', {})].map((it) => JSON.stringify(it))) {
+      expect(text).toContain('1.0 GiB of old data');
+      expect(text).toMatch(/sudo rm -r \/data\/\.holdfast-old-\d{8}T\d{6}Z"/);
+    }
+    world.software().setDisk(id, 'ok');
+    await world.settle('live', 3_600);
+  });
+});

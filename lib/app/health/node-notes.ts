@@ -1,5 +1,6 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import { DISK_STATES, type DiskFault } from '../../core/cluster/disk-fault.js';
+import type { OldData } from '../../core/cluster/old-data.js';
 import { DATA_ROLES, type MemberData } from '../../core/cluster/survivors.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { ProbeAnswer } from '../../ports/flavor.js';
@@ -33,12 +34,27 @@ export const diskFaultIn = (notes: string, { volumes }: Pick<Revision, 'volumes'
     mount,
     ...(volume === undefined ? {} : { volume }),
     ...(growthError === undefined ? {} : { growthError }),
+    ...(oldDataIn(notes) && { hasOldData: true }),
   };
 };
 
 /** The members that wait until a pass lets them start with stale data. */
 export const heldIn = (notes: NodeNotes = new Map()): readonly InstanceId[] =>
   [...notes].flatMap(([id, lines]) => (/^holdfast: held$/m.test(lines) ? id : [])).sort();
+
+const OLD_DATA = /^holdfast: old-data (\d{1,15}|\?) (.{1,2500})$/m;
+/** An operator pastes these paths into a root shell, so nothing passes that a node's scripts would not have created. */
+const OLD_NAME = /^[\w.-]{0,80}[.-](?:old|lost)-\d{8}T\d{6}Z(?:\.\w{3})?$/;
+const isOldPath = (path: string): boolean =>
+  /^\/[\w./-]{1,300}$/.test(path) && OLD_NAME.test(path.slice(path.lastIndexOf('/') + 1));
+
+/** The data that a node has set aside. */
+export const oldDataIn = (notes: string): OldData | undefined => {
+  const [, size, paths = ''] = OLD_DATA.exec(notes) ?? [];
+  return paths.split(' ').every(isOldPath)
+    ? { paths, ...(size === '?' ? {} : { kib: Number(size) }) }
+    : undefined;
+};
 
 const DATA = /^holdfast: data ([a-z]{1,10})(?: ([a-z]{1,10}=(\d{1,15})(?: .{1,60})?))?$/gm;
 

@@ -110,6 +110,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   reported: undefined,
   disks: undefined,
   diskFault: undefined,
+  oldData: undefined,
   copy: undefined,
   warm: undefined,
   drawn: undefined,

@@ -11,6 +11,8 @@ export interface DiskFault {
   readonly volume?: string;
   /** Why the file system did not grow with its volume. */
   readonly growthError?: string;
+  /** The node also reports data that it has set aside. */
+  readonly hasOldData?: true;
   /** The first of the consecutive health checks that the member did not answer. */
   readonly silentSince?: Instant;
 }
@@ -21,4 +23,4 @@ export const isFullVolume = (fault: DiskFault | undefined): boolean =>
 
 /** Returns the text that the sweep compares to notice a change. */
 export const diskDigest = (fault: DiskFault): string =>
-  fault.growthError === undefined ? fault.state : `${fault.state}, not grown`;
+  `${fault.state}${fault.growthError === undefined ? '' : ', not grown'}${fault.hasOldData ? ', old data' : ''}`;

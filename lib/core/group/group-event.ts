@@ -81,6 +81,7 @@ export const EVENT_NAMES = [
   'disk.nearly-full',
   'disk.failed',
   'cluster.unbalanced',
+  'cluster.data-set-aside',
   'cluster.tidied',
   'cluster.tidy-failed',
   'cluster.claim-released',

@@ -9,6 +9,7 @@ import type {
   VolumeId,
 } from '../base/ids.js';
 import type { DiskFault } from '../cluster/disk-fault.js';
+import type { OldData } from '../cluster/old-data.js';
 
 /** EC2's life cycle. `shutting-down` and `terminated` never go back. */
 export type InstanceState = 'pending' | 'running' | 'stopping' | 'stopped' | 'shutting-down' | 'terminated';
@@ -263,6 +264,8 @@ export interface InstanceRecord {
   /** The attachment state of its place's volumes; absent until they have been observed. */
   readonly disks?: Disks;
   readonly diskFault?: DiskFault;
+  /** In a quorum: the data that its node has set aside. */
+  readonly oldData?: OldData;
   readonly copy?: Copy;
   /** The wait for its `BeforeService` hook, which begins when its flavor first reports it healthy. */
   readonly serviceWait?: HookWait;

@@ -1,5 +1,6 @@
 import { configHash, type Instant, logicalId } from '../base/ids.js';
 import { type DiskFault, isFullVolume } from '../cluster/disk-fault.js';
+import type { OldData } from '../cluster/old-data.js';
 import { type LaunchOrder, marksOf, type StartOrder } from '../group/order.js';
 import { copyAfter } from './copy.js';
 import {
@@ -34,7 +35,11 @@ export type MemberEvent =
   | { readonly kind: 'reported'; readonly at: Instant; readonly skipsGrace?: true | undefined }
   | { readonly kind: 'report-withdrawn' | 'standby-begun' | 'standby-ended' | 'retained' }
   | { readonly kind: 'disks'; readonly disks: Disks }
-  | { readonly kind: 'disk-reported'; readonly fault: DiskFault | undefined }
+  | {
+      readonly kind: 'disk-reported';
+      readonly fault: DiskFault | undefined;
+      readonly oldData?: OldData | undefined;
+    }
   | { readonly kind: 'disk-unreported' }
   | { readonly kind: 'copy-listed'; readonly state: CopyState | undefined }
   | { readonly kind: 'warm-ready' | 'warm-stopping' }
@@ -153,7 +158,7 @@ const changeBy = (record: InstanceRecord, event: MemberEvent, now: Instant): Cha
     case 'disks':
       return { disks: event.disks };
     case 'disk-reported':
-      return diskReported(record, event.fault);
+      return { ...diskReported(record, event.fault), oldData: event.oldData };
     case 'disk-unreported': {
       // One lost command does not release a held repair, but a dead instance must not hold it for ever.
       const { diskFault } = record;

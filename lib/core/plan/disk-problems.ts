@@ -1,4 +1,5 @@
 import { DISK_STATES, type DiskFault } from '../cluster/disk-fault.js';
+import type { OldData } from '../cluster/old-data.js';
 import { instancePluginOf } from '../spec/instance-plugin.js';
 import type { Problem } from '../state/problem.js';
 import { type Situation, staying } from './situation.js';
@@ -15,13 +16,18 @@ const WORDS: Readonly<Record<DiskFault['state'], string>> = {
 export const diskProblems = (situation: Situation): readonly Problem[] => {
   if (situation.revision.quorum === undefined) return [];
   return DISK_STATES.flatMap((state) =>
-    staying(situation).flatMap(({ member: { id, diskFault } }) =>
-      diskFault?.state === state ? [problemOf(id, diskFault, sizeKey(situation, diskFault))] : [],
+    staying(situation).flatMap(({ member: { id, diskFault, oldData } }) =>
+      diskFault?.state === state ? [problemOf(id, diskFault, sizeKey(situation, diskFault), oldData)] : [],
     ),
   );
 };
 
-const problemOf = (instance: string, { state, mount, growthError }: DiskFault, key: string): Problem => {
+const problemOf = (
+  instance: string,
+  { state, mount, growthError }: DiskFault,
+  key: string,
+  oldData: OldData | undefined,
+): Problem => {
   const isBroken = state === 'read-only' || state === 'stalled';
   const kind = isBroken || growthError === undefined ? state : 'not-grown';
   const detail = kind === 'not-grown' ? `, and could not be grown: ${growthError}` : '';
@@ -29,7 +35,11 @@ const problemOf = (instance: string, { state, mount, growthError }: DiskFault, k
     name: kind === 'nearly-full' ? 'disk nearly full' : 'disk failing',
     why: `the file system at ${mount} on ${instance} ${WORDS[state]}${detail}`,
     instance,
-    cause: { kind: `disk-${kind}`, resource: instance, ...(isBroken ? {} : { key }) },
+    cause: {
+      kind: `disk-${kind}`,
+      resource: instance,
+      ...(isBroken ? {} : { key, ...(oldData && { oldData }) }),
+    },
   };
 };
 

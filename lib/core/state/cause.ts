@@ -1,5 +1,6 @@
 import type { RefusalClass } from '../base/errors.js';
 import type { Instant } from '../base/ids.js';
+import type { OldData } from '../cluster/old-data.js';
 
 export type LaunchCause =
   | 'no-capacity'
@@ -133,6 +134,8 @@ export interface Cause {
   readonly count?: number;
   /** The address, network interface or volume that binds a pet to its zone. */
   readonly boundBy?: string;
+  /** With a full disk: the data that its node has set aside. */
+  readonly oldData?: OldData;
   /** The zone that a load balancer may not serve. */
   readonly zone?: string;
   /** The key that the document must lose when it gets `Subnets`. */

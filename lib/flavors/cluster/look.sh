@@ -13,7 +13,8 @@ one_line() { tr '\000-\037\177' ' '; }
 
 word=booting detail=$(lack)
 ! load_member || word=started detail=$Origin
-report_disk "$DataDir"
+# Until Init has succeeded, only the boot script names the folder.
+report_disk "${DataDir:-$(grep -soPm 1 "^DataDir='\K[^']+" /var/lib/holdfast/boot)}"
 if grep -qs ^held "$Stage" && [ ! -e "$Released" ]; then say held; fi
 if grep -qsxE '(held|waiting) old' "$Stage"; then
   say 'data stale'

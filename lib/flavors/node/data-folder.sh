@@ -14,6 +14,20 @@ report_disk() {
     elif ((used > 90 || inodes > 90)); then
       say "disk nearly-full $mount"
     fi
+    report_old_data "$folder"
     ! error=$(grep -sm 1 "^$mount " /run/holdfast-grow.failed) || say "disk not-grown $error"
   done <<<"${1:-$(cat /var/lib/holdfast/mounts 2>/dev/null)}"
+}
+
+# report_old_data FOLDER: prints `holdfast: old-data <KiB> <path>...` on standard error if the node has set data aside in or beside the
+# folder. It names at most ten paths. The size is `?` if counting takes too long for a health check.
+report_old_data() {
+  local path size old=()
+  for path in "$1"{/.holdfast-old,/*.old,/*.lost,.old}-????????T??????Z /var/lib/holdfast/kubernetes.old-*; do
+    [ ! -e "$path" ] || old+=("$path")
+  done
+  [ "${#old[@]}" != 0 ] || return 0
+  [ "${#old[@]}" -le 10 ] || old=("${old[@]: -10}")
+  size=$(timeout 1 du -skc "${old[@]}" 2>/dev/null | sed -n '$s/\t[^/]*$//p')
+  say "old-data ${size:-?} ${old[*]}"
 }

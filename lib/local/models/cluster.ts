@@ -27,12 +27,15 @@ const TIMES = {
   longestGraceMs: 600_000,
   bootLimitMs: 24 * 3_600_000,
 };
+/** The assumed size of a member's data. */
+const DATA_KIB = 1_048_576;
 
 /** The state that `lib/flavors/cluster/state.sh` keeps on a machine. Plain JSON. */
 interface NodeState {
   readonly path: string;
   readonly address: string;
   readonly volume: string | undefined;
+  readonly dataDir?: string;
   stage: 'booting' | 'held' | 'waiting' | 'starting' | 'started';
   /** Its group had `Quorum: leader` at its launch. */
   readonly hasLeader?: boolean;
@@ -78,6 +81,8 @@ export const clusterModel = (
   let marks: Record<string, string> = {};
   /** The volumes whose file `.holdfast-restored` names them. */
   let restored: string[] = [];
+  /** The folders `.holdfast-old-*`, by volume. */
+  let oldData: Record<string, string[]> = {};
   const announced = new Set<string>();
   const markData = ({ volume }: NodeState, mark: string) => {
     if (volume !== undefined) marks[volume] = mark;
@@ -86,6 +91,21 @@ export const clusterModel = (
 
   const hasOldData = ({ volume = '', stage }: NodeState): boolean =>
     isWaiting(stage) && /^left$|:/.test(marks[volume] ?? '');
+
+  /** `clear_data` of the boot script. */
+  const setAside = ({ volume = '', dataDir = '/data' }: NodeState) => {
+    if (marks[volume] === undefined) return;
+    const time = new Date(site.clock.now()).toISOString().replace(/[-:]|\.\d{3}/g, '');
+    oldData[volume] = [...(oldData[volume] ?? []), `${dataDir}/.holdfast-old-${time}`].slice(-10);
+  };
+  const withOldData: AnswerDocument = async (machine, values) => {
+    const [result, paths] = [await look(machine, values), oldData[nodes[machine.id]?.volume ?? '']];
+    if (paths === undefined) return result;
+    return {
+      ...result,
+      stderr: `holdfast: old-data ${paths.length * DATA_KIB} ${paths.join(' ')}\n${result.stderr}`,
+    };
+  };
 
   /** `may_start` of the boot script. */
   const originOf = async (machine: Machine, node: NodeState, peers: readonly string[]) => {
@@ -136,7 +156,10 @@ export const clusterModel = (
       if (origin === undefined) return 'again';
       const graceUntil = clock.now() + Math.min(clock.now() - since, TIMES.longestGraceMs);
       Object.assign(node, { origin, stage: 'starting', graceUntil });
-      if (origin !== 'returned') markData(node, origin);
+      if (origin !== 'returned') {
+        setAside(node);
+        markData(node, origin);
+      }
       await clock.sleep(TIMES.initMs);
       if (!isUnderWay()) return 'done';
       if (node.volume !== undefined && node.hasLeader)
@@ -212,6 +235,7 @@ export const clusterModel = (
         path,
         address,
         volume: volumeUnder(disks, DataDir),
+        dataDir: DataDir,
         hasLeader: Quorum === 'leader',
         isStale: run.software.settings.Stale !== undefined,
         stage: 'booting',
@@ -354,7 +378,7 @@ export const clusterModel = (
 
   return {
     flavors: ['cluster'],
-    documents: { 'cluster-look': look, 'cluster-act': act },
+    documents: { 'cluster-look': withOldData, 'cluster-act': act },
     boot,
     replication: led.controls,
     copyData: (from, to) => {
@@ -368,7 +392,7 @@ export const clusterModel = (
       led.settle();
     },
     truth: () => [...world.truth(), ...led.truth()],
-    snapshot: () => ({ software: world.snapshot(), led: led.snapshot(), nodes, marks, restored }),
+    snapshot: () => ({ software: world.snapshot(), led: led.snapshot(), nodes, marks, restored, oldData }),
     restore: (state) => {
       const kept = state as {
         software: unknown;
@@ -376,10 +400,11 @@ export const clusterModel = (
         nodes: typeof nodes;
         marks: typeof marks;
         restored?: string[];
+        oldData?: typeof oldData;
       };
       world.restore(kept.software);
       led.restore(kept.led);
-      ({ nodes, marks, restored = [] } = kept);
+      ({ nodes, marks, restored = [], oldData = {} } = kept);
     },
   };
 };

@@ -1,19 +1,40 @@
 import { diskDigest } from '../../../core/cluster/disk-fault.js';
+import { deleteCommand, type OldData, oldDataText } from '../../../core/cluster/old-data.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { isPresent } from '../../../core/member/instance.js';
-import { diskFaultIn, type NodeNotes } from '../../health/node-notes.js';
-import { type PassState, saveEvents } from '../pass-state.js';
+import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import { diskFaultIn, type NodeNotes, oldDataIn } from '../../health/node-notes.js';
+import { type PassState, publishEvent, saveEvents } from '../pass-state.js';
 
 /** Records what the members of a quorum have reported about their data folders. */
 export const saveDiskFaults = async (state: PassState, notes: NodeNotes | undefined): Promise<void> => {
   if (state.revision.quorum === undefined) return;
+  for (const record of state.records.filter(isPresent))
+    await publishOldData(state, record, oldDataOf(record, notes?.get(record.id) ?? ''));
   await saveEvents(state, (record) => {
     if (!isPresent(record)) return undefined;
     const own = notes?.get(record.id);
     return own === undefined
       ? { kind: 'disk-unreported' }
-      : { kind: 'disk-reported', fault: diskFaultIn(own, state.revision) };
+      : { kind: 'disk-reported', fault: diskFaultIn(own, state.revision), oldData: oldDataOf(record, own) };
   });
+};
+
+/** A count that timed out keeps the size from the last one. */
+const oldDataOf = ({ oldData: known }: InstanceRecord, notes: string): OldData | undefined => {
+  const reported = oldDataIn(notes);
+  return reported?.kib === undefined && reported?.paths === known?.paths ? known : reported;
+};
+
+const publishOldData = async (
+  state: PassState,
+  { id, oldData: known }: InstanceRecord,
+  old: OldData | undefined,
+) => {
+  if (old === undefined) return;
+  const isMeasured = known?.kib === undefined && old.kib !== undefined;
+  if (!isMeasured && old.paths.split(' ').every((path) => known?.paths.includes(path))) return;
+  const reason = `${oldDataText(old)} is set aside. If you no longer need it, run on ${id}: ${deleteCommand(old)}`;
+  await publishEvent(state, 'cluster.data-set-aside', reason, { instance: id });
 };
 
 /** For the sweep, which wakes the group when a member reports something else. */

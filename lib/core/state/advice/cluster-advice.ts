@@ -1,3 +1,4 @@
+import { deleteCommand, oldDataText } from '../../cluster/old-data.js';
 import type { ClusterCause } from '../cause.js';
 import {
   type Advice,
@@ -31,6 +32,16 @@ const recover = ({ group }: Incident) =>
 const growDisk = (it: Incident) => [
   edit(it, it.key ?? 'Instance.Properties', 'make the disk larger'),
   change('disk', `free space on ${it.instance ?? it.resource}`),
+  it.oldData &&
+    losing(
+      change(
+        'disk',
+        `run on ${it.instance ?? it.resource}, this deletes ${oldDataText(it.oldData)} that is set aside`,
+        deleteCommand(it.oldData),
+      ),
+      'the cluster has all the data that you need',
+      'that copy',
+    ),
 ];
 
 const replaceForDisk = (it: Incident) => [
