@@ -252,11 +252,11 @@ const refusedNodes = (error: unknown, ids: readonly InstanceId[]): NodesRefusedE
 
 const REFUSALS: ReadonlySet<string> = new Set(['InvalidInstanceId', 'AccessDeniedException']);
 
-/** Translates throttling and lost responses. Other errors are returned unchanged. */
+/** Translates the errors of the service and of the network. Other errors are returned unchanged. */
 export const ssmError = (error: unknown): unknown => {
   if (!(error instanceof Error)) return error;
   const words = `${error.name}: ${error.message}`;
   if (BUSY.has(error.name)) return new ThrottledError(words, { cause: error });
   if (isUnanswered(error)) return new UnansweredError(words, { cause: error });
-  return error;
+  return '$metadata' in error ? new RefusedError(words, { cause: error }) : error;
 };

@@ -144,6 +144,17 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
       steps: ['account target-group'],
     }),
   ),
+  'drain-refused': {
+    begin: async (world) => {
+      const flavor = { StopCommand: { Command: 'systemctl stop app' } };
+      await start(world, cattle(ID, 2, { flavor }));
+      const end = fault(world, { kind: 'deny', operation: 'SendCommand' });
+      await world.commit(cattle(ID, 1, { flavor }));
+      return { account: { iam: end } };
+    },
+    shows: 'ssm:SendCommand is denied',
+    steps: ['account iam'],
+  },
   'deregistration-refused': {
     begin: async (world) => {
       const TargetGroupARNs = [world.cloud.elb.createTargetGroup({ name: 'public' })];

@@ -16,6 +16,7 @@ import { backupLookAt } from './cluster/back-up.js';
 import { publishCertificateEvents } from './cluster/certificate-status.js';
 import { leaveCluster, mayLeaveCluster } from './cluster/cluster-place.js';
 import { deregistrationRetryAt } from './drain/refused-deregistration.js';
+import { drainRetryAt } from './drain/refused-drain.js';
 import { groupStatus } from './group-status.js';
 import {
   launchEvidenceOf,
@@ -28,6 +29,7 @@ import {
 import { rollbackCheckAt } from './report/check-rollback.js';
 import { reportProblems } from './report/report-problems.js';
 import { tagsLookAt } from './tags/update-tags.js';
+import { orRetryLater } from './unless-call-fails.js';
 import { hasVolumes } from './volumes/look-at-volumes.js';
 
 /** A record is kept this long after its instance is gone. */
@@ -43,7 +45,7 @@ export const finish = async (
   plan: Plan,
 ): Promise<{ change: GroupChange; lookAgainAt: Instant }> => {
   const now = state.runtime.clock.now();
-  await keepAlarm(state);
+  await orRetryLater(state, keepAlarm(state));
   await dropOld(state, now);
   const counted = new Set(plan.failuresCounted);
   // Store the back-off first: counting a failure twice only delays a launch, while never counting it does harm.
@@ -71,6 +73,8 @@ export const finish = async (
     : Math.min(
         plan.lookAgainAt,
         pending,
+        state.retryAt ?? FAR_AWAY,
+        drainRetryAt(status),
         backupLookAt(state),
         deregistrationRetryAt(status),
         rollbackCheckAt(status, now),
@@ -150,6 +154,8 @@ const endOf = async (state: PassState, now: Instant): Promise<boolean> => {
   const open = group.orders.length + (group.volumeOrders ?? []).length;
   if (open > 0) return group.watch === 'free' || group.watch === 'destroyed';
   if (group.watch === 'freeing') {
+    // No pass follows an unwatch, so its alarm would stay for good.
+    if (group.alarm) return false;
     const memory = rememberAtUnwatch(group, state.records, hasVolumes(state), now);
     if (Object.keys(memory).length > 0) await saveGroup(state, memory, true);
     await forgetMembers(state);
@@ -168,9 +174,13 @@ const endOf = async (state: PassState, now: Instant): Promise<boolean> => {
   }
   if (now - group.emptySince < ABSENT_TO_GONE_MS) return false;
   if (!mayLeaveCluster(state)) return false;
-  await leaveCluster(state);
+  if (!(await orRetryLater(state, leaveCluster(state)))) return false;
+  // An alarm that is not on record may exist, if the answer to its creation was lost.
+  if (group.alarm || state.revision.spec.alarm) {
+    const isRemoved = await orRetryLater(state, state.runtime.alarms.remove(group.id));
+    if (group.alarm && !isRemoved) return false;
+  }
   await forgetMembers(state);
-  if (group.alarm) await state.runtime.alarms.remove(group.id);
   await publishEvent(state, 'group.destroyed', 'no order is open, and two reads showed no member');
   await saveGroup(state, lifecycle(state.group, { kind: 'destroyed' }, now), true);
   return true;

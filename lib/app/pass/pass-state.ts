@@ -78,6 +78,8 @@ export interface PassState {
   volumesCreated?: ReadonlySet<string>;
   /** Volumes that this pass has tried to attach or to change. */
   volumesTried?: ReadonlySet<VolumeId>;
+  /** When to repeat the steps that a failed call has ended. */
+  retryAt?: Instant;
   /** When the update of `Tags` has to continue. */
   tagsDueAt?: Instant | undefined;
   /** Warm members that this pass has tried to stop. */

@@ -23,6 +23,7 @@ import { rollBack } from './rollout/roll-back.js';
 import { saveRollout } from './rollout/save-rollout.js';
 import { saveScaledSize } from './save-scaled-size.js';
 import { updateTags } from './tags/update-tags.js';
+import { orRetryLater, unlessCallFails } from './unless-call-fails.js';
 import { actOnVolumes, untried } from './volumes/act-on-volumes.js';
 import { issueVolumes } from './volumes/create-volumes.js';
 
@@ -32,11 +33,17 @@ const MOST_ROUNDS = 8;
 /** Step 5 of a pass: the planner's actions, then the work that needs no order. */
 export const planAndAct = async (state: PassState, throttled: boolean): Promise<Plan> => {
   const plan = await retryOnCommand(state, () => actInRounds(state, throttled));
-  await deregisterStandby(state);
+  await orRetryLater(state, deregisterStandby(state));
   const aside = JSON.stringify(state.group.aside);
-  await retryOnCommand(state, () => detachMembers(state));
-  await backUp(state);
-  await retryOnCommand(state, () => updateTags(state));
+  await orRetryLater(
+    state,
+    retryOnCommand(state, () => detachMembers(state)),
+  );
+  await orRetryLater(state, backUp(state));
+  await orRetryLater(
+    state,
+    retryOnCommand(state, () => updateTags(state)),
+  );
   // The status must not describe a member as it was before this pass detached it.
   return aside === JSON.stringify(state.group.aside) ? plan : retryOnCommand(state, () => planNow(state));
 };
@@ -53,8 +60,8 @@ const actInRounds = async (state: PassState, throttled: boolean): Promise<Plan> 
     const admitted = await admitLaunches(state, plan);
     const mustWait = admitted.plan !== plan && admitted.turns.length === 0;
     const orders = await writeOrdersUnlessWoken(state, admitted.plan);
-    await startWarm(state);
-    await stopWarm(state, plan);
+    await orRetryLater(state, startWarm(state));
+    await orRetryLater(state, stopWarm(state, plan));
     await pollDrains(state);
     await issueDestroys(
       state,
@@ -65,7 +72,7 @@ const actInRounds = async (state: PassState, throttled: boolean): Promise<Plan> 
     const launches = orders.filter((order) => order.kind === 'launch');
     const issued =
       launches.length > 0 ? await issueLaunches(state, launches, true, admitted.turns) : undefined;
-    await actOnVolumes(state, wanted);
+    await orRetryLater(state, actOnVolumes(state, wanted));
     await issueVolumes(
       state,
       (state.group.volumeOrders ?? []).filter(({ id }) => !open.has(id)),
@@ -107,7 +114,7 @@ const isFresh = ({ asked, group, runtime }: PassState): boolean =>
  */
 const planOnFreshState = async (state: PassState): Promise<Plan> => {
   let plan = await planNow(state);
-  if (await checkLaunchFor(state, plan)) plan = await planNow(state);
+  if (await unlessCallFails(state, checkLaunchFor(state, plan))) plan = await planNow(state);
   if (disrupts(plan) && !isFresh(state)) {
     await checkAllHealth(state);
     plan = await planNow(state);

@@ -13,6 +13,7 @@ import { finish } from './finish.js';
 import { creditOf } from './orders/admit-launches.js';
 import type { PassState } from './pass-state.js';
 import { paceMachine, type Step, startExecution } from './rollout/pace-machine.js';
+import { unlessCallFails } from './unless-call-fails.js';
 
 /** The delay before rechecking a terminated member that its cluster still lists. By then the cluster sees it as down too. */
 const GHOST_LOOK_MS = 10_000;
@@ -97,7 +98,7 @@ const releaseWoken = async (state: PassState, change: GroupChange, last: boolean
     return false;
   }
   await store.update(current.id, despiteCommand(change), { fence: current.fence });
-  await wakes.send({ group: current.id });
+  await unlessCallFails(state, wakes.send({ group: current.id }));
   return true;
 };
 
@@ -131,13 +132,9 @@ const LONGEST_WAIT_MS = 60_000;
 const waitAfterThrottle = ({ random }: Pick<Runtime, 'random'>, before: number): number =>
   Math.round(Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS * 2 ** Math.min(before, 10)) * (1 + random.fraction()));
 
-const setTimer = async (
-  { clock, wakes }: Runtime,
-  group: GroupId,
-  due: Instant,
-  within = SWEEP_MS,
-): Promise<void> => {
-  const wait = due - clock.now();
+/** The sweep covers for a timer that cannot be sent. */
+const setTimer = async (runtime: Runtime, group: GroupId, due: Instant, within = SWEEP_MS): Promise<void> => {
+  const wait = due - runtime.clock.now();
   if (wait >= within) return;
-  await wakes.send({ group, due }, Math.max(0, Math.ceil(wait / 1000)));
+  await unlessCallFails({ runtime }, runtime.wakes.send({ group, due }, Math.max(0, Math.ceil(wait / 1000))));
 };

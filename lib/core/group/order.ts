@@ -97,7 +97,7 @@ export interface DrainOrder {
   readonly deregisteredAt?: Instant;
   /** Set while a target group refuses the deregistration. */
   readonly refusal?: DeregistrationRefusal;
-  /** The member was named by a user or out of service, so a refused deregistration does not keep it. */
+  /** The member was named by a user or out of service, so a refused deregistration or drain does not keep it. */
   readonly forced?: true;
   /** The termination goes on in spite of `refusal`. */
   readonly cuts?: true;
@@ -125,6 +125,8 @@ export interface DrainOrder {
     /** The node's clock is ahead. */
     readonly clock?: true;
   };
+  /** Set while AWS fails the calls that send or read the current step. `mayHaveRun`: a call to send it got no answer. */
+  readonly callFailure?: { readonly why: string; readonly since: Instant; readonly mayHaveRun?: true };
   /** Since when a flavor plugin has not answered. */
   readonly silentSince?: Instant;
   readonly at: Instant;

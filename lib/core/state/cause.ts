@@ -47,6 +47,7 @@ export type MemberCause =
   /** A target group cannot be read, refuses a registration, or runs no health checks. */
   | 'target-group-failing'
   | 'deregistration-refused'
+  | 'drain-refused'
   | 'instance-hanging'
   | 'instance-stopped'
   | 'instance-retained'
@@ -166,6 +167,7 @@ const SHARED: readonly CauseKind[] = [
   'throttled',
   'target-group-missing',
   'deregistration-refused',
+  'drain-refused',
   'fleet-frozen',
   'observe-only',
   'load-unknown',

@@ -47,6 +47,7 @@ const PROBLEMS = {
   'launches failing': { cause: 'never-healthy' },
   'action refused': { cause: 'unknown' },
   'deregistration refused': { cause: 'deregistration-refused' },
+  'drain refused': { cause: 'drain-refused' },
   'repair blocked': { cause: 'repair-disabled' },
   'copy slow': { cause: 'copy-slow' },
   'health unknown': { cause: 'health-unknown' },

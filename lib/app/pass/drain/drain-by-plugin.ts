@@ -3,6 +3,7 @@ import type { DrainOrder } from '../../../core/group/order.js';
 import type { PluginTask } from '../../../ports/flavor.js';
 import { isNoAnswer } from '../../health/start-command.js';
 import { hasTimeFor, type PassState } from '../pass-state.js';
+import { failedCallOf } from './refused-drain.js';
 
 /** A plugin that has not answered for this long has failed, so that an outage blocks no termination. */
 const MOST_SILENCE_MS = 60_000;
@@ -22,7 +23,7 @@ export const drainByPlugin = async (
     const { silentSince, ...answered } = order;
     return silentSince === undefined ? order : answered;
   } catch (error) {
-    if (!isNoAnswer(error)) throw error;
+    if (!isNoAnswer(error) || failedCallOf(state, error)) throw error;
     const now = clock.now();
     const { silentSince = now } = order;
     const isFinal = error instanceof RefusedError || error instanceof NotFoundError;

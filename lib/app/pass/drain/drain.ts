@@ -19,6 +19,14 @@ import { withFirstAttempt, withLateStart } from './drain-clock.js';
 import { drainSteps, drainTask } from './drain-task.js';
 import { askBeforeEnd, followHook, hookWaitEvents } from './follow-hooks.js';
 import { whyItStays, whyNotStopped } from './leader-check.js';
+import {
+  callFailureText,
+  canWait,
+  failedCallOf,
+  keepUndrained,
+  withCallFailure,
+  withoutCallFailure,
+} from './refused-drain.js';
 import { isRetained, retainedEvent, retention } from './retain.js';
 import { lostNodes, nodeFor } from './run-task.js';
 import { retryEvents, staysUndrained, withUnstarted } from './unstarted-drain.js';
@@ -54,12 +62,17 @@ const lookAtDrains = async (state: PassState): Promise<boolean> => {
   const ends: Ended[] = [];
   const next = new Map<string, Order>();
   const waited: GroupEvent[] = [];
+  const undrained: DrainOrder[] = [];
   for (const [index, order] of drains.entries()) {
     const connected = connections.get(order.id);
     if (connected === undefined) continue;
     const hooked = connected.isOver ? followHook(state, connected.order) : connected.order;
     waited.push(...hookWaitEvents(state, order, hooked));
     const stepped = connected.isOver ? await advance(state, hooked) : hooked;
+    if ('how' in stepped && stepped.isCallFailing && canWait(state, stepped.order)) {
+      undrained.push(stepped.order);
+      continue;
+    }
     const looked = 'how' in stepped ? await withLeaderChecked(state, stepped) : stepped;
     if ('how' in looked) ends.push(inDoubt(state, looked));
     else if (looked !== stored[index]) {
@@ -109,8 +122,11 @@ const lookAtDrains = async (state: PassState): Promise<boolean> => {
     );
     if (retained.length > 0) await markStandby(state);
   }
+  await keepUndrained(state, undrained);
   await askBeforeEnd(state);
-  return state.group.orders.some((order) => order.kind === 'drain' && order.commandId !== undefined);
+  return state.group.orders.some(
+    (order) => order.kind === 'drain' && order.commandId !== undefined && order.callFailure === undefined,
+  );
 };
 
 /** A drain that is over, and how. */
@@ -122,6 +138,8 @@ interface Ended {
   readonly isOutOfTime?: true;
   /** The cluster would have lost its quorum, or that could not be checked. The member stays. */
   readonly refused?: true;
+  /** AWS failed the step's calls until the deadline, which is no failure of the member. */
+  readonly isCallFailing?: true;
   /** Neither the member nor a member that could drain it was ever healthy, so the failure does not count against the rollout. */
   readonly neverCameUp?: boolean;
 }
@@ -146,8 +164,7 @@ const advance = async (state: PassState, order: DrainOrder): Promise<DrainOrder 
 const lookAtStep = async (state: PassState, order: DrainOrder): Promise<DrainOrder | Ended> => {
   if (isWaiting(order.hook)) return order;
   const { commandId } = order;
-  if (commandId !== undefined)
-    return withinDeadline(state, order, () => pollCommand(state, order, commandId));
+  if (commandId !== undefined) return withinDeadline(state, order, (it) => pollCommand(state, it, commandId));
   const task = isSkipped(state, order) ? undefined : drainTask(state, order);
   if (task === undefined)
     return over(
@@ -160,13 +177,13 @@ const lookAtStep = async (state: PassState, order: DrainOrder): Promise<DrainOrd
   if (unsafe !== undefined) return { ...over(order, unsafe), refused: true };
   const attempt = withFirstAttempt(state, order);
   if (task.on === 'plugin')
-    return withinDeadline(state, attempt, async () => {
-      const said = await drainByPlugin(state, attempt, task);
-      return 'how' in said ? over(attempt, said.how, said.failed) : said;
+    return withinDeadline(state, attempt, async (it) => {
+      const said = await drainByPlugin(state, it, task);
+      return 'how' in said ? over(it, said.how, said.failed) : said;
     });
   const now = state.runtime.clock.now();
   const isDue = now < attempt.deadline && now >= (attempt.unstarted?.retryAt ?? now);
-  return withinDeadline(state, attempt, async () => (isDue ? startCommand(state, attempt, task) : attempt));
+  return withinDeadline(state, attempt, async (it) => (isDue ? startCommand(state, it, task) : attempt));
 };
 
 const over = (order: DrainOrder, how: string, failed = false): Ended => ({ order, how, failed });
@@ -175,16 +192,24 @@ const over = (order: DrainOrder, how: string, failed = false): Ended => ({ order
 const withinDeadline = async (
   state: PassState,
   order: DrainOrder,
-  poll: () => Promise<DrainOrder | Ended>,
+  poll: (order: DrainOrder) => Promise<DrainOrder | Ended>,
 ): Promise<DrainOrder | Ended> => {
   const isLate = state.runtime.clock.now() >= order.deadline;
-  const polled = await poll().catch((error: unknown) => {
-    if (isNoAnswer(error)) return order;
+  const polled = await poll(withoutCallFailure(state, order)).catch((error: unknown) => {
+    const call = failedCallOf(state, error);
+    if (call !== undefined) return withCallFailure(state, order, call);
+    if (isNoAnswer(error)) return withoutCallFailure(state, order);
     throw error;
   });
   if (!isLate || ('how' in polled && !polled.failed)) return polled;
+  if (!('how' in polled) && state.runtime.clock.now() < polled.deadline) return polled;
+  if (!('how' in polled) && polled.callFailure !== undefined)
+    return {
+      ...over(polled, callFailureText(polled.callFailure), true),
+      isOutOfTime: true,
+      isCallFailing: true,
+    };
   if (!('how' in polled) && polled.unstarted !== undefined) {
-    if (state.runtime.clock.now() < polled.deadline) return polled;
     const how = `its drain did not finish in time: ${polled.unstarted.reason}`;
     return staysUndrained(state, polled)
       ? { ...over(order, how), refused: true }
@@ -249,7 +274,7 @@ const startCommand = async (
 const withLeaderChecked = async (state: PassState, end: Ended): Promise<DrainOrder | Ended> => {
   const { order, how, failed, refused } = end;
   if (state.revision.quorum?.leader === undefined || refused) return end;
-  const stay = await whyItStays(state, order, failed);
+  const stay = await whyItStays(state, order, failed && !end.isCallFailing);
   if (stay === undefined) {
     if (order.deregisteredAt === undefined)
       await deregisterTargets(state, state.revision.targetGroups ?? [], [order]);
@@ -265,7 +290,8 @@ const withLeaderChecked = async (state: PassState, end: Ended): Promise<DrainOrd
  * A failed drain says nothing about the quorum. If the member list is unreadable too, the removal cannot be checked, and the
  * member stays.
  */
-const inDoubt = ({ revision, cluster }: PassState, end: Ended): Ended => {
+const inDoubt = ({ revision, cluster, group }: PassState, end: Ended): Ended => {
+  if (end.isCallFailing && group.watch === 'destroying') return end;
   const blind = revision.quorum !== undefined && cluster !== undefined && cluster.kind !== 'read';
   return end.failed && blind ? { ...end, refused: true } : end;
 };
@@ -274,8 +300,8 @@ const inDoubt = ({ revision, cluster }: PassState, end: Ended): Ended => {
 export const isSkipped = ({ revision }: PassState, { context }: Pick<DrainOrder, 'context'>): boolean =>
   context === 'rolling_update' && revision.spec.updating.skipDrain;
 
-const isFailureOfRoll = ({ failed, neverCameUp, order }: Ended): boolean =>
-  failed && !neverCameUp && order.context === 'rolling_update';
+const isFailureOfRoll = ({ failed, neverCameUp, isCallFailing, order }: Ended): boolean =>
+  failed && !neverCameUp && !isCallFailing && order.context === 'rolling_update';
 
 /** Whether an earlier rollout ordered this drain. */
 const isOfEarlier = (state: PassState, { order }: Ended): boolean =>

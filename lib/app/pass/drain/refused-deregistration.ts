@@ -18,9 +18,9 @@ import { type PassState, saveEvents, saveGroup } from '../pass-state.js';
 
 const NAME = 'deregistration refused';
 /** The pause before the next attempt. A member that was registered again passes its target groups' checks meanwhile. */
-const RETRY_MS = 120_000;
+export const RETRY_MS = 120_000;
 /** A refusal is reported once it has lasted this long, since throttling is usually brief. */
-const BRIEF_MS = 60_000;
+export const BRIEF_MS = 60_000;
 
 export const refusalText = ({ targetGroup, why }: DeregistrationRefusal): string =>
   `target group ${targetGroupName(targetGroup)} refuses the deregistration: ${why}`;
@@ -96,10 +96,26 @@ export const keepMembers = async (
 ): Promise<void> => {
   const [first] = kept;
   if (first === undefined) return;
+  const members = kept.map(({ id, instance, refusal }) => ({ id, instance, why: refusalText(refusal) }));
+  await returnToService(state, members, statusWith(state, first.refusal));
+};
+
+interface Kept extends Pick<DrainOrder, 'id' | 'instance'> {
+  readonly why: string;
+  /** A command of the drain may have run. */
+  readonly mayBeDrained?: boolean;
+}
+
+/** Closes the orders of members that stay, stores `status` with that, and registers the members where they had left. */
+export const returnToService = async (
+  state: PassState,
+  kept: readonly Kept[],
+  status: GroupStatus,
+): Promise<void> => {
   const { runtime, revision, group } = state;
   const now = runtime.clock.now();
-  const events = kept.map(({ id, instance, refusal }) =>
-    groupEvent(now, 'instance.kept', group.id, `${refusalText(refusal)}; it stays in service`, {
+  const events = kept.map(({ id, instance, why }) =>
+    groupEvent(now, 'instance.kept', group.id, `${why}; it stays in service`, {
       instance,
       what: id,
     }),
@@ -113,11 +129,16 @@ export const keepMembers = async (
     [...sights.values()].some(
       (it) => it.kind === 'read' && (it.health.get(id)?.state ?? 'draining') === 'draining',
     );
-  const report = { health: 'unknown', reason: 'returns to its target groups', unanswered: true } as const;
-  await saveEvents(state, ({ id }) => ids.has(id) && isOut(id) && { kind: 'health-answer', report });
+  const unknown = (reason: string) =>
+    ({ kind: 'health-answer', report: { health: 'unknown', reason, unanswered: true } }) as const;
+  await saveEvents(state, ({ id }) =>
+    kept.some(({ instance, mayBeDrained }) => instance === id && mayBeDrained)
+      ? unknown('its drain may have run')
+      : ids.has(id) && isOut(id) && unknown('returns to its target groups'),
+  );
   const closed = new Set(kept.map(({ id }) => id));
   const orders = group.orders.filter(({ id }) => !closed.has(id));
-  await saveGroup(state, { orders, status: statusWith(state, first.refusal) }, true);
+  await saveGroup(state, { orders, status }, true);
   await registerMissing(runtime, revision, members, sights, now, 'freeing');
 };
 

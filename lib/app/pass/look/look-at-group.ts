@@ -15,6 +15,7 @@ import { saveReplication } from '../cluster/save-replication.js';
 import { tidyCluster } from '../cluster/tidy-cluster.js';
 import { retryOnCommand } from '../follow-commands.js';
 import { hasTimeFor, type PassState, rollingOf, saveGroup, saveRecords } from '../pass-state.js';
+import { orRetryLater } from '../unless-call-fails.js';
 import { lookAtVolumes } from '../volumes/look-at-volumes.js';
 import { markVolumes } from '../volumes/mark-volumes.js';
 import { observe } from './observe.js';
@@ -137,7 +138,7 @@ export const checkAllHealth = async (state: PassState): Promise<void> => {
   await releaseMembers(state);
   await tidyCluster(state);
   await admitMember(state);
-  await watchFounding(state);
+  await orRetryLater(state, watchFounding(state));
 };
 
 /**

@@ -12,6 +12,7 @@ import { loadRevision } from '../../load-revision.js';
 import { limitsInForce } from '../../window/limits-in-force.js';
 import { maintenanceState } from '../../window/maintenance.js';
 import { keptForTargetGroup } from '../drain/refused-deregistration.js';
+import { keptForRefusedDrain } from '../drain/refused-drain.js';
 import { creditOf } from '../orders/admit-launches.js';
 import type { PassState } from '../pass-state.js';
 
@@ -23,7 +24,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
   const limits = limitsInForce(revision.spec.scaling, now);
   const steady = await steadyRevision(state);
   const earlier = await earlierRevisions(state);
-  const kept = new Map([...keptForTargetGroup(state), ...(state.kept ?? [])]);
+  const kept = new Map([...keptForTargetGroup(state), ...keptForRefusedDrain(state), ...(state.kept ?? [])]);
   const { from: launchTurn } = creditOf(state);
   return {
     members: state.records,

@@ -25,7 +25,7 @@ export const readAlarms = async ({ runtime, revision }: PassState): Promise<Pass
   try {
     return await runtime.alarmReader.states(alarms);
   } catch (error) {
-    if (!isTransient(error)) throw error;
+    if (!isTransient(error) && !runtime.failures.callOf(error)) throw error;
     return 'unreadable';
   }
 };

@@ -4,6 +4,7 @@ import { isPresent } from '../../../core/member/instance.js';
 import { pollDrains } from '../drain/drain.js';
 import { readCommands } from '../follow-commands.js';
 import { type PassState, saveGroup } from '../pass-state.js';
+import { orRetryLater } from '../unless-call-fails.js';
 import { settleVolumes } from '../volumes/create-volumes.js';
 import { hasVolumes } from '../volumes/look-at-volumes.js';
 import { type Issued, issueLaunches, lookForLaunched } from './launch.js';
@@ -30,7 +31,7 @@ export const settleOrders = async (state: PassState): Promise<Issued> => {
     await lookForLaunched(state, launches);
     return { anyOpen: state.group.orders.length > 0, throttled: false };
   }
-  await startWarm(state);
+  await orRetryLater(state, startWarm(state));
   const issued = launches.length > 0 ? await issueLaunches(state, launches, false) : NOTHING;
   await pollDrains(state);
   await issueDestroys(

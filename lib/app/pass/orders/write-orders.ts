@@ -255,7 +255,9 @@ const terminationOrder = (state: PassState, action: Extract<Action, { kind: 'des
     kind: 'drain',
     ...order,
     ...(hook === undefined ? {} : { hook }),
-    ...(balanced && keepableMembers(state, member ? [member] : []).size === 0 ? { forced: true } : {}),
+    ...((balanced || drains) && keepableMembers(state, member ? [member] : []).size === 0
+      ? { forced: true }
+      : {}),
     deadline: Math.min(deadline, taken),
   };
 };

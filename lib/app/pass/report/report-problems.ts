@@ -21,9 +21,11 @@ import { type Problem, rulesOf } from '../../../core/state/problem.js';
 import { logUnread } from '../../load/read-load.js';
 import { readPoints } from '../../load/read-metrics.js';
 import { deregistrationProblem } from '../drain/refused-deregistration.js';
+import { drainProblem } from '../drain/refused-drain.js';
 import { withOpenErrors } from '../orders/open-errors.js';
 import { type PassState, publishEvent, saveGroup } from '../pass-state.js';
 import { tagsProblem } from '../tags/update-tags.js';
+import { unlessCallFails } from '../unless-call-fails.js';
 import { diagnose, diagnoseRollout, statusCauses } from './diagnose.js';
 import { leaderProblems } from './leader-problems.js';
 
@@ -39,12 +41,18 @@ export const reportProblems = async (
   now: Instant,
 ): Promise<GroupStatus> => {
   const diagnosed: Problem[] = [];
-  for (const problem of status.problems ?? []) diagnosed.push(await diagnose(state, problem));
+  for (const problem of status.problems ?? [])
+    diagnosed.push((await unlessCallFails(state, diagnose(state, problem))) ?? problem);
   const found: (Problem | undefined)[] = [...diagnosed];
-  found.push(unendedShortage(state, status), throttled(state.throttledBy), await hanging(state, now));
+  found.push(
+    unendedShortage(state, status),
+    throttled(state.throttledBy),
+    await unlessCallFails(state, hanging(state, now)),
+  );
   if (state.group.watch === 'watched')
     found.push(
       deregistrationProblem(state, status, now),
+      drainProblem(state, status, now),
       ...(await loadProblems(state, status, now)),
       ...(await leaderProblems(state, now)),
       tagsProblem(state, now),
@@ -59,7 +67,7 @@ export const reportProblems = async (
       ...status,
       ...withOpenErrors(state, status),
       ...statusCauses(state, status, now),
-      ...(await diagnoseRollout(state, status, diagnosed, now)),
+      ...(await unlessCallFails(state, diagnoseRollout(state, status, diagnosed, now))),
       ...(now < overriddenUntil && { overriddenUntil }),
       ...(isAtWork && { unconvergedSince }),
     },

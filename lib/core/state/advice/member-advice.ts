@@ -133,6 +133,13 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
       `replace ${it.resource} with a target group of instances in the group's VPC`,
     ),
   ],
+  'drain-refused': (it) => [
+    change(
+      'iam',
+      'allow that action for the role of the function reconcile, or wait until the service accepts calls again',
+    ),
+    events(it),
+  ],
   'deregistration-refused': (it) => [
     change(
       'target-group',

@@ -1,0 +1,36 @@
+import { NotObservedError } from '../../core/base/errors.js';
+import { isTableAction } from '../../core/state/failure.js';
+import type { Runtime } from '../runtime.js';
+import type { PassState } from './pass-state.js';
+
+/**
+ * Awaits a step that the pass can do without (docs/internals/protocol/calls.md). An error of the table still ends the pass, which then
+ * no longer knows what is stored.
+ * @returns `undefined` if a call to AWS has failed.
+ */
+export const unlessCallFails = async <T>(
+  { runtime }: { readonly runtime: Pick<Runtime, 'failures' | 'log'> },
+  step: Promise<T>,
+): Promise<T | undefined> => {
+  try {
+    return await step;
+  } catch (error) {
+    const call = runtime.failures.callOf(error);
+    if (call === undefined || isTableAction(call.action) || error instanceof NotObservedError) throw error;
+    runtime.failures.report(error, { step: call.action });
+    runtime.log.warn('a call failed, and the pass goes on', { action: call.action, error: call.message });
+    return undefined;
+  }
+};
+
+/** Like `unlessCallFails`, for work that the plan sets no timer for. The pass is repeated soon. */
+export const orRetryLater = async (state: PassState, step: Promise<unknown>): Promise<boolean> => {
+  const isDone = await unlessCallFails(
+    state,
+    step.then(() => true),
+  );
+  if (!isDone) state.retryAt ??= state.runtime.clock.now() + RETRY_MS;
+  return isDone === true;
+};
+
+const RETRY_MS = 60_000;
