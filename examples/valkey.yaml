@@ -59,14 +59,23 @@ groups:
             # A primary that restarted empty would erase its replicas, and one without replicas may be cut off from a newer primary.
             unit store '/usr/bin/valkey-server /data/valkey/server.conf --appendonly yes --min-replicas-to-write 1 --min-replicas-max-lag 5'
             unit sentinel '/usr/bin/valkey-sentinel /data/valkey/sentinel.conf'
+            # Sentinel skips a replica that has missed its primary for long (sentinel.c, sentinelSelectSlave), and would promote
+            # a stale one that has just started. So that one only votes, until it has caught up.
+            [ "$HOLDFAST_STALE" != 1 ] || echo 'replica-priority 0' >>server.conf
+            cat >/etc/systemd/system/electable.service <<END
+            [Unit]
+            RequiresMountsFor=/data
+            [Service]
+            ExecStart=sh -c 'while grep -q "^replica-priority 0" /data/valkey/server.conf; do sleep 1; \
+              valkey-cli info replication | grep -q master_link_status:up && valkey-cli config set replica-priority 100 && valkey-cli config rewrite; done'
+            [Install]
+            WantedBy=multi-user.target
+            END
             sync
             systemctl daemon-reload
-            systemctl enable --now store sentinel
-            if grep -q '^replica-priority 0' server.conf; then
-              until valkey-cli info replication | grep -q master_link_status:up; do sleep 1; done
-              valkey-cli config set replica-priority 100
-              valkey-cli config rewrite
-            fi
+            systemctl enable --now store sentinel electable
+            # A new member has no data until its first copy has ended.
+            while [ -n "$primary" ] && grep -q '^replica-priority 0' server.conf; do sleep 1; done
           # Sentinel never forgets a replica, so the list comes from the primary.
           Members: |
             info() { timeout 3 valkey-cli -h "$1" info replication | tr -d '\r' | grep .; }
