@@ -50,7 +50,8 @@ export const commitChanged = async (
   });
   const request = { ...given, marks: new Map(marks) };
   const found = await mapInFlight(WRITES_AT_ONCE, request.specs, (it) => unchanged(runtime, request, it));
-  const specs = request.specs.filter((_, index) => found[index] === undefined);
+  const same = new Set(found.map((it) => it?.written));
+  const specs = request.specs.filter((it) => !same.has(it));
   const committed = specs.length === 0 ? [] : await commitGroups(runtime, { ...request, specs });
   const skipped = await mapInFlight(
     WRITES_AT_ONCE,

@@ -145,6 +145,13 @@ describe('--changed', () => {
     expect(await stored()).toEqual(web('c', 5));
   });
 
+  it('commits the changed groups among unchanged ones, and answers in their order', async () => {
+    await merge(web('a'));
+    const Specs = [cattle('api', 1), web('a'), cattle('db', 1)];
+    const { Groups } = await api('Group.CommitGroups', { Specs, OnlyChanged: true });
+    expect(Groups.map((it) => `${it.ID} ${it.Changed}`)).toEqual(['api true', 'web false', 'db true']);
+  });
+
   it('gives a retry its first answer', async () => {
     const first = await merge(web('a'), { RequestId: 'one' });
     expect(await merge(web('a'), { RequestId: 'one' })).toEqual(first);
