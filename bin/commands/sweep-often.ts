@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Deployed } from '../../lib/local/deploy-local.js';
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
 
@@ -12,3 +13,13 @@ export const sweepOften = (cloud: Pick<LocalCloud, 'clock' | 'lambda'>, plane: D
     sweepOften(cloud, plane);
   });
 };
+
+/** A slow instance plugin must not delay the start for longer. */
+const FIRST_SWEEP_MS = 5_000;
+
+/** Runs one sweep now. After a restart, `status` would otherwise report the downtime as a sweep that has stopped. */
+export const sweepNow = ({ lambda }: Pick<LocalCloud, 'lambda'>, plane: Deployed): Promise<unknown> =>
+  Promise.race([
+    lambda.invoke(plane.functionName('sweep'), {}),
+    pause(FIRST_SWEEP_MS, undefined, { ref: false }),
+  ]);

@@ -28,7 +28,7 @@ import { endLeases, startControlPlane } from './control-plane.js';
 import { guardPluginInstances, startInstancePlugins } from './instance-plugins.js';
 import { MACHINE_TIMING, TIMING } from './local-timing.js';
 import { stopped } from './stopped.js';
-import { sweepOften } from './sweep-often.js';
+import { sweepNow, sweepOften } from './sweep-often.js';
 
 const STACK = 'local';
 
@@ -110,6 +110,7 @@ export const runLocalCloud: RunLocalCloud = async ({
       providers,
     );
     await endLeases(cloud, plane);
+    await sweepNow(cloud, plane);
     sweepOften(cloud, plane);
     const call = callerOf(cloud, plane);
     const keeper = keepTime(clock, state);
