@@ -89,7 +89,7 @@ const resultOf = async ({ target, where, requestId }: Acting, action: Action): P
     case 'plan':
       return plansAt(target, action.stack, (own) => planDocument(own, action.text));
     case 'commit':
-      return plansAt(target, action.stack, (own) => commitDocument(own, action.text, request));
+      return plansAt(target, action.stack, (own) => commitDocument(own, action.text, request, action.edited));
     case 'spec': {
       const { Spec } = await target.call('Group.Inspect', {
         ID: action.group,

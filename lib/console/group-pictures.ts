@@ -5,13 +5,16 @@ import { cellsOf, pictureOf, squaresOf } from './cells.js';
 import { FEW_MARKS, marksOf } from './marks.js';
 import type { GroupSummary, Mark, ZonePicture } from './protocol.js';
 import { viewEvent } from './view-event.js';
-import { viewRevisions } from './view-group.js';
+import { viewFailedMessage, viewRevisions, viewWaits } from './view-group.js';
 import { viewLaunches } from './view-state.js';
 
 /** A cache of the squares and marks that the list shows for each group. */
 export interface GroupPictures {
   /** Omits the squares if the group's instances have changed since they were read. */
-  of(line: GroupLine, now: number): Pick<GroupSummary, 'picture' | 'marks' | 'launches'>;
+  of(
+    line: GroupLine,
+    now: number,
+  ): Pick<GroupSummary, 'picture' | 'marks' | 'launches' | 'waits' | 'failedMessage'>;
   /** Reads a limited number of the groups that changed, except those in `skip`. */
   renew(lines: readonly GroupLine[], skip: ReadonlySet<string>, now: number): Promise<void>;
 }
@@ -26,10 +29,11 @@ interface Taken {
   readonly at: number;
   readonly picture: readonly ZonePicture[];
   readonly launches: GroupSummary['launches'];
+  readonly waits: GroupSummary['waits'];
   readonly history: History;
 }
 
-interface History {
+interface History extends Pick<GroupSummary, 'failedMessage'> {
   /** The state of the group for which the marks were read. */
   readonly of: string;
   readonly marks: readonly Mark[];
@@ -52,7 +56,8 @@ export const groupPictures = (target: Target, atOnce: number): GroupPictures => 
   };
 
   /** A rollout changes a group's line all the time, so its history is read again only after a change of state. */
-  const historyOf = async ({ ID, Converged, State, Rollout, Revision }: GroupView): Promise<History> => {
+  const historyOf = async (view: GroupView): Promise<History> => {
+    const { ID, Converged, State, Rollout, Revision } = view;
     const of = JSON.stringify([Converged, State?.Name, Rollout?.Status, Revision]);
     const before = taken.get(ID)?.history;
     if (before?.of === of) return before;
@@ -60,7 +65,11 @@ export const groupPictures = (target: Target, atOnce: number): GroupPictures => 
       target.call('Group.History', { ID }),
       target.call('Group.Events', { ID }),
     ]);
-    return { of, marks: marksOf(viewRevisions(Revisions), Events.map(viewEvent)).slice(-FEW_MARKS) };
+    return {
+      of,
+      ...viewFailedMessage(view, Revisions),
+      marks: marksOf(viewRevisions(Revisions), Events.map(viewEvent)).slice(-FEW_MARKS),
+    };
   };
 
   const take = async (line: GroupLine, at: number): Promise<void> => {
@@ -68,7 +77,14 @@ export const groupPictures = (target: Target, atOnce: number): GroupPictures => 
       const view = await target.call('Group.DescribeGroup', { ID: line.ID });
       const cells = cellsOf(view);
       const picture = pictureOf(cells, squaresOf(view, cells));
-      taken.set(line.ID, { line, at, picture, launches: viewLaunches(view), history: await historyOf(view) });
+      taken.set(line.ID, {
+        line,
+        at,
+        picture,
+        launches: viewLaunches(view),
+        waits: viewWaits(view),
+        history: await historyOf(view),
+      });
     } catch (error) {
       // The group was removed after it was listed.
       if (!(error instanceof Failure && error.code === 'NotFound')) throw error;
@@ -81,7 +97,11 @@ export const groupPictures = (target: Target, atOnce: number): GroupPictures => 
       if (before === undefined) return {};
       return {
         marks: before.history.marks,
-        ...(before.line.Revision === line.Revision && { launches: before.launches }),
+        ...(before.line.Revision === line.Revision && {
+          launches: before.launches,
+          failedMessage: before.history.failedMessage,
+        }),
+        ...(JSON.stringify(before.line) === JSON.stringify(line) && { waits: before.waits }),
         ...(hasSameInstances(line, now) ? { picture: before.picture } : {}),
       };
     },

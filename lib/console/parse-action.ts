@@ -12,7 +12,7 @@ const confirm = z.boolean().optional();
 
 const SCHEMA: z.ZodType<Action> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('plan'), text, stack }),
-  z.strictObject({ kind: z.literal('commit'), text, stack, confirm }),
+  z.strictObject({ kind: z.literal('commit'), text, stack, confirm, edited: z.boolean().optional() }),
   z.strictObject({ kind: z.literal('spec'), group, revision: z.int().min(1).optional() }),
   z.strictObject({ kind: z.literal('events'), group, before: z.string().min(1) }),
   z.strictObject({

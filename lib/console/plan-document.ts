@@ -1,6 +1,7 @@
 import type { Committed } from '../app/api-types.js';
 import { askingToGrow } from '../cli/confirm.js';
 import { groupFile, placed } from '../cli/documents.js';
+import { Failure } from '../cli/failure.js';
 import { parseGroupFile } from '../cli/parse-group-file.js';
 import { withoutWarnings } from '../cli/render/plan.js';
 import { specTexts } from '../cli/spec-change.js';
@@ -29,11 +30,20 @@ export const commitDocument = async (
   target: Target,
   text: string,
   more: { readonly RequestId: string; readonly Confirm?: boolean },
+  edited = false,
 ): Promise<readonly PlanView[]> => {
   const document = await groupFile(parseGroupFile, text, NAME);
   const { specs } = document;
+  const send = (origin: { readonly Edited?: true }) =>
+    askingToGrow(more, (growing) =>
+      target.call('Group.CommitGroups', { Specs: specs, ...more, ...growing, ...origin }),
+    );
   const { Groups } = await placed(document, () =>
-    askingToGrow(more, (growing) => target.call('Group.CommitGroups', { Specs: specs, ...more, ...growing })),
+    send(edited ? { Edited: true } : {}).catch((error: unknown) => {
+      // A control plane of an earlier release does not know `Edited`.
+      if (edited && error instanceof Failure && error.code === 'InvalidParams') return send({});
+      throw error;
+    }),
   );
   return document.warned(Groups).map(viewPlan);
 };

@@ -3,7 +3,13 @@ import type { AsideAs, FaultSwitch, TimelineEvent } from './protocol-views.js';
 export type Action =
   /** Plans a JSON or YAML document, and changes nothing. In every action, `stack` is one of `Hello.stacks`. */
   | { readonly kind: 'plan'; readonly text: string; readonly stack?: string }
-  | { readonly kind: 'commit'; readonly text: string; readonly stack?: string; readonly confirm?: boolean }
+  | {
+      readonly kind: 'commit';
+      readonly text: string;
+      readonly stack?: string;
+      readonly confirm?: boolean;
+      readonly edited?: boolean;
+    }
   /** The committed spec, to be shown or edited; or that of another revision. */
   | { readonly kind: 'spec'; readonly group: string; readonly revision?: number }
   /** Reads the newest events that precede the given key. */

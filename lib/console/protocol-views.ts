@@ -46,6 +46,10 @@ export interface GroupSummary {
     readonly types: readonly string[];
     readonly changedAt?: number;
   };
+  /** The work that waits. `until` is absent if `why` has the time. */
+  readonly waits?: readonly { readonly what: string; readonly why: string; readonly until?: number }[];
+  /** The commit message of the revision whose rollout failed. */
+  readonly failedMessage?: string;
   /** Its latest commits, rollouts and failures, oldest first. */
   readonly marks?: readonly Mark[];
 }
@@ -105,8 +109,6 @@ export interface GroupDetail extends GroupSummary {
   readonly cells: readonly Cell[];
   /** How the group differs from its spec, without what its problems and its rollout already say. */
   readonly reasons: readonly string[];
-  /** The work that waits. `until` is absent if `why` has the time. */
-  readonly waits?: readonly { readonly what: string; readonly why: string; readonly until?: number }[];
   readonly divergentSince?: number;
   /** Worst first. */
   readonly problems: readonly Problem[];
@@ -345,6 +347,8 @@ export interface RevisionView {
   readonly message?: string;
   /** The signers' names, if signatures are required. */
   readonly signedBy?: readonly string[];
+  /** A rollback without a revision number returns to it. */
+  readonly isRollbackTarget?: true;
   /** It was committed without signatures. */
   readonly isEmergency?: boolean;
   readonly current: boolean;

@@ -88,11 +88,8 @@ export const viewGroup = (
     counts: countsOf(cells),
     cells,
     reasons: linesOf(view).flatMap((line) => (isShownElsewhere(line, view) ? [] : line.text)),
-    waits: shownWaits(view.Waits, view.Converged).map(({ What, Why, Until }) => ({
-      what: What,
-      why: Why,
-      ...(Until === undefined || Why.includes(Until) ? {} : { until: instantOf(Until) }),
-    })),
+    waits: viewWaits(view),
+    ...viewFailedMessage(view, revisions),
     ...(DivergentSince === undefined ? {} : { divergentSince: instantOf(DivergentSince) }),
     ...(Freeze === undefined
       ? {}
@@ -120,6 +117,25 @@ export const viewGroup = (
     ...(view.Spot === undefined ? {} : { spot: viewSpot(view.Spot) }),
     ...(view.Warm === undefined ? {} : { warm: viewWarm(view.Warm) }),
   };
+};
+
+export const viewWaits = (view: GroupView): GroupDetail['waits'] =>
+  shownWaits(view.Waits, view.Converged).map(({ What, Why, Until }) => ({
+    what: What,
+    why: Why,
+    ...(Until === undefined || Why.includes(Until) ? {} : { until: instantOf(Until) }),
+  }));
+
+/** A scale during a rollout has no message, so the release's is found by its config. */
+export const viewFailedMessage = (
+  { Rollout }: GroupView,
+  revisions: readonly Revision[],
+): Pick<GroupDetail, 'failedMessage'> => {
+  const failed = revisions.find((it) => it.Revision === Rollout?.Failure?.Revision);
+  const failedMessage = revisions.findLast(
+    (it) => it.ConfigHash === failed?.ConfigHash && it.Revision > (Rollout?.From ?? 0),
+  )?.Message;
+  return failedMessage === undefined ? {} : { failedMessage };
 };
 
 const viewSpot = ({
@@ -266,6 +282,7 @@ const viewRevision = ({ Rollout, ...revision }: Revision): RevisionView => ({
   ...(revision.Message === undefined ? {} : { message: revision.Message }),
   ...(revision.Signatures === undefined ? {} : { signedBy: revision.Signatures.map(({ Name }) => Name) }),
   ...(revision.Unsigned === 'emergency' ? { isEmergency: true } : {}),
+  ...(revision.RollbackTarget ? { isRollbackTarget: true } : {}),
   current: revision.Current,
   steady: revision.Steady,
   ...(revision.Failure === undefined ? {} : { failure: revision.Failure.Cause }),

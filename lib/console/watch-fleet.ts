@@ -53,11 +53,13 @@ const summaryOf = (detail: GroupDetail): GroupSummary => {
     frozen,
     unobserved,
     launches,
+    waits,
+    failedMessage,
     picture = [],
     marks = [],
   } = detail;
   return {
-    ...{ id, state, declared, instances, healthy, upToDate, frozen, picture, launches },
+    ...{ id, state, declared, instances, healthy, upToDate, frozen, picture, launches, waits, failedMessage },
     ...(unobserved ? { unobserved } : {}),
     marks: marks.slice(-FEW_MARKS),
   };

@@ -3,7 +3,8 @@ import type { AttentionItem } from '../../protocol.js';
 import { statusLook } from '../format/group-status.js';
 import { untilText } from '../format/time.js';
 import { hashOf } from '../state/place.js';
-import { now } from '../state/store.js';
+import { groups as fleet, now } from '../state/store.js';
+import { CommitMessage } from './commit-message.js';
 import { NextSteps } from './next-steps.js';
 import { ProblemText } from './problem-text.js';
 import { Status } from './status.js';
@@ -36,6 +37,8 @@ export const AttentionList = ({ items }: { readonly items: readonly AttentionIte
 const Item = ({ item }: { readonly item: AttentionItem }) => {
   const { level, name, stack, group, groups, zone, until, next } = item;
   const look = statusLook(name, level);
+  const isFailure =
+    group !== undefined && groups === undefined && ['rollout failed', 'rolled back'].includes(name);
   return (
     <li class={`alarm is-${look.tone}`}>
       <p class="alarm-head">
@@ -57,6 +60,7 @@ const Item = ({ item }: { readonly item: AttentionItem }) => {
         {until === undefined ? null : <span class="soft">expires {untilText(until, now.value)}</span>}
       </p>
       <ProblemText problem={item} />
+      <CommitMessage text={isFailure ? fleet.value?.get(group)?.failedMessage : undefined} />
       <NextSteps next={next} />
     </li>
   );

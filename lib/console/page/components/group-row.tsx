@@ -7,6 +7,7 @@ import { Glyph } from './glyph.js';
 import { GroupState } from './group-state.js';
 import { MessageText } from './message-text.js';
 import { SmallPicture } from './small-picture.js';
+import { WaitText } from './waits.js';
 
 interface GroupProps {
   readonly group: GroupSummary;
@@ -69,12 +70,18 @@ export const Tile = ({ group }: GroupProps) => {
 };
 
 /** Shows why a progressing group is waiting. The cause of a problem is on its card. */
-const Why = ({ group }: GroupProps) =>
-  group.state.cause === undefined || needsAttention(group) ? null : (
+const Why = ({ group }: GroupProps) => {
+  const { cause, condition } = group.state;
+  const wait =
+    condition === 'progressing' ? group.waits?.find(({ why }) => !cause?.includes(why)) : undefined;
+  if ((cause ?? wait) === undefined || needsAttention(group)) return null;
+  return (
     <span class="why soft">
-      <MessageText text={group.state.cause} />
+      {cause === undefined ? null : <MessageText text={wait === undefined ? cause : `${cause}. `} />}
+      {wait === undefined ? null : <WaitText {...wait} />}
     </span>
   );
+};
 
 const listText = (names: readonly string[]): string =>
   names.length > 2 ? `${names[0]} and ${names.length - 1} more` : names.join(', ');

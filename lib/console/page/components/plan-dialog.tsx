@@ -168,7 +168,12 @@ const commit = async (asked: Asked, plans: Parameters<typeof confirmationFor>[0]
 };
 
 const commitNow = async (asked: Asked, confirm: boolean): Promise<void> => {
-  const answer = await act({ kind: 'commit', ...atStack(asked), ...(confirm ? { confirm } : {}) });
+  const answer = await act({
+    kind: 'commit',
+    ...atStack(asked),
+    edited: subject.peek().edited,
+    ...(confirm ? { confirm } : {}),
+  });
   if (!answer.ok && answer.error.code === 'ConfirmationNeeded' && !confirm) {
     ask({
       title: 'Commit anyway?',

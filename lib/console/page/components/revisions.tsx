@@ -5,6 +5,7 @@ import { askRollback, dialog } from '../state/dialogs.js';
 import { readOnly } from '../state/store.js';
 import { By } from './by.js';
 import { ChangeList } from './change-list.js';
+import { CommitMessage } from './commit-message.js';
 import { MessageText } from './message-text.js';
 import { Status } from './status.js';
 
@@ -41,6 +42,7 @@ const Revision = ({
     message,
     signedBy,
     isEmergency,
+    isRollbackTarget,
     current,
     steady,
     untried,
@@ -73,11 +75,7 @@ const Revision = ({
             </span>
           ) : null}
         </p>
-        {message === undefined ? null : (
-          <p class="revision-message">
-            <bdi>{message}</bdi>
-          </p>
-        )}
+        <CommitMessage text={message} />
         <p class="soft">
           {dateText(at)} · {person === undefined ? `by ${origin}` : origin} ·{' '}
           <span class="whole">
@@ -128,7 +126,8 @@ const Revision = ({
                 ? `Roll back to revision ${revision}`
                 : `Redeploy failed revision ${revision}`
             }
-            onClick={() => askRollback(group, revision)}
+            // Only a rollback without a number keeps the changes that came after the release.
+            onClick={() => askRollback(group, isRollbackTarget ? undefined : revision)}
           >
             {failure === undefined ? 'Roll back…' : 'Redeploy…'}
           </button>

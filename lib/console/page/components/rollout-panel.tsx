@@ -7,6 +7,7 @@ import { actAndTell } from '../state/act.js';
 import { askRollback } from '../state/dialogs.js';
 import { now, readOnly } from '../state/store.js';
 import { ChangeList } from './change-list.js';
+import { CommitMessage } from './commit-message.js';
 import { MessageText } from './message-text.js';
 import { NextSteps } from './next-steps.js';
 import { RolloutSteps } from './rollout-steps.js';
@@ -50,14 +51,15 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
           <MessageText text={sentence} />
         </p>
       )}
+      <CommitMessage text={group.failedMessage} />
       <Controls group={group.id} rollout={rollout} />
       {problem === undefined ? null : <NextSteps next={problem.next} />}
       {rollout.changes === undefined ? null : <ChangeList changes={rollout.changes} />}
       {isOpen ? <RolloutSteps rollout={rollout} look={look} /> : null}
-      {waitsFor === undefined || isOver ? null : (
+      {waitsFor === undefined || isOver || group.waits?.some(({ why }) => why === waitsFor) ? null : (
         <p class="sentence">
           <MessageText text={`waits: ${waitsFor}`} />
-          {until === undefined ? '' : `, ${untilText(until, now.value)} at the latest`}
+          {until === undefined ? '' : ` (this wait ends ${untilText(until, now.value)} at the latest)`}
         </p>
       )}
     </section>

@@ -7,16 +7,22 @@ import { MessageText } from './message-text.js';
 export const Waits = ({ waits = [] }: Pick<GroupDetail, 'waits'>) =>
   waits.length === 0 ? null : (
     <ul class="reasons" aria-label="Waiting">
-      {waits.map(({ what, why, until }) => (
-        <li key={`${what} ${why}`}>
-          <MessageText text={`Waiting to ${what}: ${why}`} />
-          {until === undefined ? null : (
-            <span class="soft">
-              {' '}
-              until {momentText(until, now.value)}, {untilText(until, now.value)}
-            </span>
-          )}
+      {waits.map((wait) => (
+        <li key={`${wait.what} ${wait.why}`}>
+          <WaitText {...wait} />
         </li>
       ))}
     </ul>
   );
+
+export const WaitText = ({ what, why, until }: NonNullable<GroupDetail['waits']>[number]) => (
+  <>
+    <MessageText text={`Waiting to ${what}: ${why}`} />
+    {until === undefined ? null : (
+      <span class="soft">
+        {' '}
+        until {momentText(until, now.value)}, {untilText(until, now.value)}
+      </span>
+    )}
+  </>
+);

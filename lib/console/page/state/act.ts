@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import { ACT_PATH, type Action, type Answer, type Result, TOKEN_HEADER } from '../../protocol.js';
+import { parseVisible } from '../format/parse-visible.js';
 import { hello } from './store.js';
 
 /** A message at the bottom of the page. */
@@ -28,7 +29,7 @@ export const act = async (action: Action): Promise<Answer> => {
       headers: { 'content-type': 'application/json', [TOKEN_HEADER]: hello.value?.token ?? '' },
       body: JSON.stringify(action),
     });
-    return (await response.json()) as Answer;
+    return parseVisible(await response.text()) as Answer;
   } catch (error) {
     return failure(
       'Unanswered',

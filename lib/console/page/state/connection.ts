@@ -1,5 +1,6 @@
 import { effect } from '@preact/signals';
 import { HEARTBEAT_MS, type Message, STREAM_PATH } from '../../protocol.js';
+import { parseVisible } from '../format/parse-visible.js';
 import { link, selected, tick, world } from './store.js';
 import { afterMessage, withoutGroup } from './world.js';
 
@@ -31,7 +32,7 @@ const listen = (group: string | undefined): (() => void) => {
     source = new EventSource(`${STREAM_PATH}${query}`);
     source.onmessage = ({ data }) => {
       heardAt = Date.now();
-      hear(JSON.parse(String(data)) as Message);
+      hear(parseVisible(String(data)) as Message);
     };
     source.onerror = () => {
       lose();

@@ -8,6 +8,8 @@ interface Subject {
   readonly key: string;
   /** The initial text. */
   readonly base: string;
+  /** The text began as a stored spec. */
+  readonly edited?: true;
 }
 
 const ANY: Subject = { key: '', base: '' };
@@ -36,7 +38,7 @@ export const editSpec = async (group: string): Promise<void> => {
   if (!answer.ok) tell(answer.error.message, true);
   else if (answer.result.kind === 'spec') {
     stack.value = stackOf(group);
-    openPlan({ key: `group ${group}`, base: answer.result.text });
+    openPlan({ key: `group ${group}`, base: answer.result.text, edited: true });
   }
 };
 
