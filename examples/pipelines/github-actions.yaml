@@ -1,4 +1,5 @@
-# Copy to .github/workflows/holdfast.yaml. A pull request gets its plan as a comment; a merge is committed and waited for.
+# Copy to .github/workflows/holdfast.yaml. A pull request gets its plan as a comment; a merge commits the changed documents and waits for them.
+# Do not add --yes: a deliberate shrink has `Allow: [shrink]` in its document. See docs/tasks/git.md.
 # Set the variables HOLDFAST_STACK, AWS_REGION, HOLDFAST_READ_ROLE and HOLDFAST_COMMIT_ROLE of the repository; roles.ts makes the roles.
 name: Holdfast
 on:
@@ -34,9 +35,7 @@ jobs:
           aws-region: ${{ vars.AWS_REGION }}
       - name: Plan
         run: |
-          for file in groups/*; do
-            npx holdfast group diff "$file" --markdown
-          done > plan.md
+          npx holdfast group diff groups/ --recursive --changed --markdown > plan.md
       - name: Comment
         env:
           GH_TOKEN: ${{ github.token }}
@@ -45,8 +44,9 @@ jobs:
   commit:
     if: github.event_name == 'push'
     runs-on: ubuntu-latest
-    # One after the other, so that an older merge never overtakes a newer one.
-    concurrency: holdfast
+    # A newer merge has all changes, so it cancels a job that still waits. Rollouts continue
+    # (GitHub Docs, "Control the concurrency of workflows and jobs").
+    concurrency: { group: holdfast, cancel-in-progress: true }
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -59,6 +59,5 @@ jobs:
           role-duration-seconds: 3600
       - name: Commit
         run: |
-          for file in groups/*; do
-            npx holdfast group commit "$file" --yes --wait --timeout 45m
-          done
+          message=$(git log -1 --format='%h %s' | cut -b 1-500)
+          npx holdfast group commit groups/ --recursive --changed --message "$message" --wait --timeout 45m

@@ -1,4 +1,5 @@
-# Include it from .gitlab-ci.yml. A merge request gets its plan as a comment; a merge is committed and waited for.
+# Include it from .gitlab-ci.yml. A merge request gets its plan as a comment; a merge commits the changed documents and waits for them.
+# Do not add --yes: a deliberate shrink has `Allow: [shrink]` in its document. See docs/tasks/git.md.
 # Set the variables HOLDFAST_STACK, AWS_REGION, HOLDFAST_READ_ROLE, HOLDFAST_COMMIT_ROLE, and GITLAB_TOKEN: a project access token with the scope `api`.
 # `gitlabPipelineRoles` of roles.ts creates the roles.
 .holdfast:
@@ -21,9 +22,7 @@ holdfast plan:
       changes: [groups/**/*]
   script:
     - |
-      for file in groups/*; do
-        npx holdfast group diff "$file" --markdown
-      done > plan.md
+      npx holdfast group diff groups/ --recursive --changed --markdown > plan.md
     - >
       curl --fail-with-body --silent --show-error --output /dev/null --header "PRIVATE-TOKEN: $GITLAB_TOKEN" --data-urlencode "body@plan.md"
       "$CI_API_V4_URL/projects/$CI_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes"
@@ -33,11 +32,11 @@ holdfast commit:
   variables:
     AWS_ROLE_ARN: $HOLDFAST_COMMIT_ROLE
   resource_group: holdfast
+  # With "Auto-cancel redundant pipelines", any newer pipeline cancels a job that still waits. So every pipeline has this job.
+  interruptible: true
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-      changes: [groups/**/*]
   script:
     - |
-      for file in groups/*; do
-        npx holdfast group commit "$file" --yes --wait --timeout 45m
-      done
+      message=$(git log -1 --format='%h %s' | cut -b 1-500)
+      npx holdfast group commit groups/ --recursive --changed --message "$message" --wait --timeout 45m

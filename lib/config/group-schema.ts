@@ -105,7 +105,7 @@ export const groupFields = {
     .array(z.enum(['shrink']))
     .meta({
       description:
-        'Confirmation in advance, like --yes: "shrink" lets an upload terminate more instances at once than the budget allows, or rename a volume',
+        'Confirmation in advance, like --yes: "shrink" lets an upload or --changed terminate more instances at once than the budget allows, or rename a volume',
       absent: 'none',
       examples: [['shrink']],
     })

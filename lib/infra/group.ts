@@ -22,6 +22,8 @@ export interface GroupProps {
   /**
    * The group's properties, as in a config document. Synth validates them. They may contain tokens, such as a subnet's
    * ID.
+   *
+   * `Tags.of()` does not reach the instances: set `Tags` here.
    */
   readonly properties: GroupProperties;
   /**

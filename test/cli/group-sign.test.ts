@@ -40,6 +40,17 @@ const signers = (armored = ''): readonly string[] =>
   shop.examine(TEXT, [armored], NOW).signatures.map(({ name }) => name);
 
 describe('holdfast group sign', () => {
+  it('signs each document of a folder', async () => {
+    const { created } = await run(
+      'group sign all -R',
+      given(ada, { 'all/a.json': TEXT, 'all/b/c.json': TEXT }),
+    );
+    expect([...created].map(([file, text]) => `${file} ${signers(text)}`)).toEqual([
+      'all/a.json.sig ada',
+      'all/b/c.json.sig ada',
+    ]);
+  });
+
   it("adds a signature for the target control plane, and keeps other signers' signatures", async () => {
     const first = await run('group sign web.json', given(ada));
     expect(first.out).toBe(

@@ -7,7 +7,6 @@ import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { App, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
 import { gitlabPipelineRoles, pipelineRoles } from '../../examples/pipelines/roles.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import { type Served, serve } from '../../lib/local/serve.js';
@@ -15,18 +14,9 @@ import { completed } from '../support/completed.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
 import { cattle } from '../support/scenario-specs.js';
 import { fakeBundles } from '../support/synthesized.js';
+import { GIT_COMMIT, gitlab, PIPELINES } from './pipeline-scripts.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const pipeline = (name: string) => parse(readFileSync(join(ROOT, 'examples/pipelines', name), 'utf8'));
-
-const github = pipeline('github-actions.yaml').jobs;
-const gitlab = pipeline('gitlab-ci.yaml');
-const step = (job: string, name: string): string =>
-  github[job].steps.find((it: { name?: string }) => it.name === name).run;
-const PIPELINES = [
-  ['GitHub Actions', step('plan', 'Plan'), step('commit', 'Commit')],
-  ['GitLab', gitlab['holdfast plan'].script[0], gitlab['holdfast commit'].script[0]],
-] as const;
 
 let plane: LocalPlane;
 let server: Served;
@@ -62,7 +52,9 @@ afterAll(async () => {
 const play = (script: string): Promise<{ readonly exitCode: number | null; readonly out: string }> =>
   new Promise((resolve) => {
     const npx = `npx() { shift; ${process.execPath} ${join(ROOT, 'bin/holdfast.js')} --url ${server.url} "$@"; }`;
-    const run = spawn('bash', ['-eo', 'pipefail', '-c', `${npx}\n${script}`], { cwd: folder });
+    const run = spawn('bash', ['-eo', 'pipefail', '-c', `${npx}\n${GIT_COMMIT} -m Change\n${script}`], {
+      cwd: folder,
+    });
     let out = '';
     run.stdout.on('data', (text) => {
       out += text;

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
@@ -61,6 +61,10 @@ export const startReader = async () => {
   const [folder, call] = [testFolder(), testFolder()];
   symlinkSync(join(ROOT, 'examples'), join(folder, 'examples'));
   const at = (path: string) => resolve(folder, path);
+  const namesIn = async (path: string, ofFolders: boolean) =>
+    (await readdir(at(path), { withFileTypes: true }))
+      .filter((it) => it.isDirectory() === ofFolders)
+      .map(({ name }) => name);
   const hosts: { close(): Promise<void> }[] = [];
   const steps: Step[] = [];
 
@@ -88,6 +92,13 @@ export const startReader = async () => {
   };
   let plane = await up();
 
+  // Each request moves the clock, so only one may run at a time.
+  let last: Promise<unknown> = Promise.resolve();
+  const inTurn = (request: () => Promise<unknown>) => {
+    last = last.then(request, request);
+    return last;
+  };
+
   const world: CliWorld = {
     clock: {
       now: () => plane.clock.now(),
@@ -102,8 +113,8 @@ export const startReader = async () => {
         name: 'local cloud',
         send: (request, to) =>
           to === 'cloud'
-            ? cloudEndpoint(plane.cloud, plane.faults, 'config', plane.machines)(request)
-            : plane.api(request.method as Method, request.params as never).then(
+            ? cloudEndpoint(plane.cloud, plane.faults, plane.bucket, plane.machines)(request)
+            : inTurn(() => plane.api(request.method as Method, request.params as never)).then(
                 (result) => ({ result }),
                 (error: Error) => ({ error: JSON.parse(error.message) }),
               ),
@@ -137,6 +148,8 @@ export const startReader = async () => {
       ask: () => Promise.reject(new Error('a pasted command must not ask')),
       edit: () => Promise.reject(new Error('a pasted command must not open an editor')),
       readFile: (path) => readFile(at(path), 'utf8'),
+      listFiles: (path) => namesIn(path, false),
+      listFolders: (path) => namesIn(path, true),
       createFile: (path, content) => writeFile(at(path), content, { flag: 'wx' }),
       writeFile: (path, content) => writeFile(at(path), content),
       readStdin: () => readFile(join(call, 'in'), 'utf8'),

@@ -135,6 +135,13 @@ const TASKS: Readonly<Record<string, Task>> = {
       );
     },
   },
+  'git.md': {
+    check: async ({ plane, running, step }) => {
+      expect(images(running('forum'))).toEqual(Array(4).fill('ami-0def'));
+      expect(step(/^cloud get/).out).toContain('"outcome": "proposed"');
+      await plane.until('board runs', async () => running('board').length === 2);
+    },
+  },
   'join.md': {
     check: async ({ running, events }) => {
       expect((await events('directory')).filter((name) => name === 'cluster.retired')).toHaveLength(3);

@@ -35,6 +35,7 @@ export interface LocalPlane {
   readonly machines: ReturnType<typeof models>;
   /** Its group API's function. */
   readonly groupApi: string;
+  readonly bucket: string;
   /** @throws what the API answers, when that is an error. */
   api<M extends Method>(method: M, params: Params<M>): Promise<Result<M>>;
   /** The same by an alias of the function. */
@@ -161,6 +162,7 @@ export const startLocalPlane = async ({
     clock,
     faults,
     machines,
+    bucket: plane.bucket,
     groupApi: plane.functionName('group-api'),
     api: async (method, params) => (await completed(clock, () => invoke(method, params))) as never,
     apiBy: async (alias, method, params, caller) =>
