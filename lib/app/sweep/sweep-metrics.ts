@@ -27,9 +27,12 @@ export const publishMetrics = async (
   const late = watched.filter(({ status }) => (status.backupLateAt ?? now) < now).length;
   const ending = watched.filter((group) => group.status.certificate !== undefined).length;
   const blocked = watched.filter((group) => stateOf(group, now).condition === 'blocked').length;
-  const ages = divergent.map((group) => now - (group.status.divergentSince ?? now));
+  // A churning group is converged much of the time, so its divergence alone would raise no alarm.
+  const ages = watched
+    .filter(({ status }) => status.divergence > 0 || status.churn?.since !== undefined)
+    .map(({ status }) => now - Math.min(status.divergentSince ?? now, status.churn?.since ?? now));
   const metrics: Metric[] = [
-    { name: 'GroupsDivergent', value: divergent.length, unit: 'Count' },
+    { name: 'GroupsDivergent', value: ages.length, unit: 'Count' },
     { name: 'OldestDivergenceSeconds', value: Math.round(Math.max(0, ...ages) / 1000), unit: 'Seconds' },
     {
       name: 'BreakersOpen',

@@ -1,0 +1,48 @@
+import { expect } from 'vitest';
+import { toEachNew } from '../advice/churn-stories.js';
+import { start } from '../advice/story.js';
+import { scenario } from '../support/scenario.js';
+import { metricValues } from '../support/scenario-rollouts.js';
+import { cattle } from '../support/scenario-specs.js';
+
+scenario(
+  'a churning group raises the alarm GroupsDivergent while it is converged, until a rollout succeeds',
+  async (world) => {
+    const end = toEachNew(world, (id) => world.others.terminate(id));
+    await start(world, cattle('web', 1));
+    await world.advance(10 * 60);
+    end();
+    await world.advance(20 * 60);
+    expect(await world.view('web')).toMatchObject({ Converged: true, Divergence: 0 });
+    expect(metricValues(world, 'GroupsDivergent').at(-1)).toBe(1);
+    expect(metricValues(world, 'OldestDivergenceSeconds').at(-1)).toBeGreaterThan(15 * 60);
+    await start(world, cattle('web', 1, { run: { ImageId: 'ami-0def' } }));
+    await world.advance(120);
+    expect(metricValues(world, 'GroupsDivergent').at(-1)).toBe(0);
+  },
+  { alone: true },
+);
+
+scenario(
+  "a user's commands are no churn, however often they terminate young instances",
+  async (world) => {
+    const ID = 'web';
+    const [Instance] = await start(world, cattle(ID, 2));
+    const newest = () => world.members(ID).at(-1)?.id ?? '';
+    const standby = { ID, Instance, As: 'standby' } as const;
+    const commands = [
+      () => world.api('Group.SetSize', { ID, Size: 4 }),
+      () => world.api('Group.DestroyInstances', { ID, Instances: [newest()] }),
+      () => world.api('Group.SetSize', { ID, Size: 2, Confirm: true }),
+      () => world.api('Group.SetAside', { ...standby, Reason: 'debugging' }),
+      () => world.api('Group.TakeBack', standby),
+    ];
+    for (const command of [...commands, ...commands, ...commands]) {
+      await command();
+      await world.advance(100);
+    }
+    expect(world.books.all().filter(({ endedBy }) => endedBy === 'api')).toHaveLength(9);
+    expect((await world.events(ID)).map(({ event }) => event)).not.toContain('group.churning');
+  },
+  { alone: true },
+);
