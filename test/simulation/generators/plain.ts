@@ -2,6 +2,7 @@ import type { Json } from '../../../lib/core/base/json.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { asideIn } from './aside.js';
+import { badFilesIn } from './bad-files.js';
 import { type Dice, dice } from './dice.js';
 import { evacuationsIn } from './evacuation.js';
 import { faultsOf } from './faults.js';
@@ -83,6 +84,7 @@ const shortStory = (seed: number): Story => {
     ...refreshIn(seed, lengthMs),
     ...missingIn(seed, lengthMs),
     ...silentIn(seed),
+    ...badFilesIn(seed, lengthMs),
   );
   if (models || hasKept(seed)) steps.push(...lateCommandsIn(seed, steps));
   const all = scalingIn(seed, steps, lengthMs);

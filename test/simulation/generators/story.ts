@@ -190,6 +190,7 @@ export type Hazard =
 
 /** What operators do to a control plane itself. */
 export type Operation =
+  | { readonly do: 'upload-bad-file'; readonly plane: PlaneName }
   /** Release 1 or 2 writes the items from now on, and all functions start cold. */
   | { readonly do: 'deploy'; readonly plane: PlaneName; readonly release: 1 | 2 }
   | { readonly do: 'deploy-machines'; readonly plane: PlaneName; readonly previous: boolean }

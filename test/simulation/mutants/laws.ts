@@ -37,4 +37,20 @@ export const LAW_MUTANTS: readonly Mutant[] = [
     series: 'poked',
     seed: 5,
   },
+  {
+    name: 'hide a refused upload from status',
+    file: 'lib/app/commit/commit-upload.ts',
+    find: 'if (!isRefused) await runtime.store.dropOpenUpload(open);',
+    replace: 'await runtime.store.dropOpenUpload(open);',
+    rule: 'alarm',
+    seed: 501,
+  },
+  {
+    name: 'hide a failed rollout from status',
+    file: 'lib/core/state/group-state.ts',
+    find: 'if (rollout.problem !== undefined) return [rollout.problem];',
+    replace: 'if (rollout.problem !== undefined) return [];',
+    rule: 'alarm',
+    seed: 14,
+  },
 ];

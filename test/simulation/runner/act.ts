@@ -30,7 +30,7 @@ const HARMLESS: ReadonlySet<Action['do']> = new Set([
   ...(['scale', 'replace', 'shrink', 'set-aside', 'take-back', 'evacuate', 'reopen'] as const),
   ...(['freeze', 'thaw', 'freeze-fleet', 'thaw-fleet', 'stop-update', 'resume', 'restart'] as const),
   ...(['fill-queue', 'finish-job', 'interrupt', 'rebalance', 'pause-sweeps', 'stop-execution'] as const),
-  ...(['set-load', 'refresh', 'declare-emergency'] as const),
+  ...(['set-load', 'refresh', 'declare-emergency', 'upload-bad-file'] as const),
 ]);
 
 /** Systems Manager reports an agent as lost after this time. */
@@ -48,7 +48,10 @@ const perform = (world: SimulatedWorld, action: Action): void => {
   const { cloud, planes } = world;
   switch (action.do) {
     case 'upload':
-      upload(world, action);
+      upload(world, action.plane, action.group, { Properties: uploadedProperties(action) });
+      return;
+    case 'upload-bad-file':
+      upload(world, action.plane, 'bad', 'no group');
       return;
     case 'update-stack':
     case 'roll-back-stack':
@@ -232,12 +235,16 @@ const INTERNAL = -32603;
 const isTrouble = (message: string): boolean =>
   /timed out|time-out|killed|unavailable|does not answer|throttl|Rate exceeded/i.test(message);
 
-const upload = ({ clock, cloud, planes, note }: SimulatedWorld, action: Upload): void => {
-  const { plane, group } = action;
+const upload = (
+  { clock, cloud, planes, note }: SimulatedWorld,
+  plane: PlaneName,
+  group: string,
+  declared: unknown,
+): void => {
   const put = new PutObjectCommand({
     Bucket: planes[plane].bucket,
     Key: `groups/${group}.json`,
-    Body: JSON.stringify({ groups: { [group]: { Properties: uploadedProperties(action) } } }),
+    Body: JSON.stringify({ groups: { [group]: declared } }),
   });
   void clock.run(() => cloud.clients('user').s3.send(put), 'user').then(() => note(`< uploaded ${group}`));
 };

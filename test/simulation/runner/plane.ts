@@ -1,8 +1,9 @@
 import { awsRuntime } from '../../../lambdas/runtime.js';
 import { TASKS } from '../../../lambdas/tasks.js';
 import { describe } from '../../../lib/app/api/describe.js';
-import { history } from '../../../lib/app/api/reads.js';
+import { history, list } from '../../../lib/app/api/reads.js';
 import type { GroupView, RevisionView } from '../../../lib/app/api-types.js';
+import { type AttentionItem, attentionOf } from '../../../lib/app/attention.js';
 import type { Runtime } from '../../../lib/app/runtime.js';
 import { ENVIRONMENT, launchCheckEnvironment, STATE_MACHINES } from '../../../lib/core/deployment.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
@@ -19,6 +20,7 @@ import type { SpecParser } from '../../../lib/ports/spec-parser.js';
 import { type MemoryTable, memoryGroupStore, memoryTable } from '../../support/memory-store.js';
 import { PREVIOUS_HEALTH_CHECK, PREVIOUS_ROLLING_UPDATE } from '../../support/previous-release.js';
 import type { PlaneName } from '../generators/story.js';
+import type { AlarmLaw } from '../laws/alarms.js';
 import type { HealthAnswers } from '../witnesses/health-answers.js';
 
 /** The name of each control plane, by its name in stories. */
@@ -40,6 +42,7 @@ export interface Plane extends Deployed {
   newestRelease: 1 | 2;
   /** What the group API would answer now. No fault strikes these calls, and they leave no trace in the story. */
   describe(group: string): Promise<GroupView>;
+  status(): Promise<readonly AttentionItem[]>;
   history(group: string): Promise<readonly RevisionView[]>;
   /** Makes all functions start cold. */
   forget(): void;
@@ -59,6 +62,7 @@ export interface PlaneOptions {
   readonly health: HealthAnswers;
   readonly checksLaunches: boolean;
   readonly needsSignatures: boolean;
+  readonly alarms?: AlarmLaw;
   readonly onPlan?: Runtime['onPlan'];
   readonly onLog: (line: string) => void;
 }
@@ -95,6 +99,7 @@ export const deployPlane = async ({
   checksLaunches,
   needsSignatures,
   onLog,
+  alarms,
   onPlan,
 }: PlaneOptions): Promise<Plane> => {
   const stack = STACKS[name];
@@ -127,7 +132,6 @@ export const deployPlane = async ({
             random: cloud.random,
             log: { info: log('info'), warn: log('warn'), error: log('error') },
             store: around(table, store),
-            // The metrics are not read here: stories set the states of their alarms.
             writeMetrics: () => {},
           },
         );
@@ -135,6 +139,7 @@ export const deployPlane = async ({
           ...runtime,
           ...health.watch(runtime),
           onPlan,
+          metrics: { publish: (metrics) => alarms?.onMetrics(metrics) },
           parser: sharing(runtime.parser),
           queues: aroundQueues(runtime.queues),
           metricReader: aroundMetrics(runtime.metricReader),
@@ -144,7 +149,10 @@ export const deployPlane = async ({
         const task = warm.get(of) ?? start();
         warm.set(of, task);
         try {
-          return await task(event, context);
+          const run = async () => task(event, context);
+          return await (alarms && of === 'config-uploaded'
+            ? alarms.onUpload(Object(event).detail.object.key, run)
+            : run());
         } finally {
           // The process has died, so the next invocation starts cold.
           if (currentInvocation()?.killed !== undefined) warm.delete(of);
@@ -173,6 +181,10 @@ export const deployPlane = async ({
     release: 1,
     newestRelease: 1,
     describe: (ID) => describe({ ...reader, parser: sharing(reader.parser) }, { ID }),
+    status: async () => {
+      const { Groups, Fleet } = await list(reader, {});
+      return attentionOf(Groups, [], Fleet);
+    },
     history: async (ID) => (await history(reader, { ID })).Revisions,
     forget: () => warm.clear(),
     deployMachines: (previous) => {

@@ -12,6 +12,7 @@ import type { TimerClock } from '../../../lib/ports/clock.js';
 import { pairName, pairsOf } from '../generators/features.js';
 import { INTERFACES, SCARCE_TYPE, TARGET_GROUP } from '../generators/spec-of.js';
 import type { PlaneName, Story } from '../generators/story.js';
+import { watchAlarms } from '../laws/alarms.js';
 import { pokeIdleGroups } from '../laws/poke.js';
 import { watchPasses } from '../laws/watch-passes.js';
 import { actingFeatures } from '../witnesses/acting-features.js';
@@ -168,7 +169,7 @@ export const startSimulatedWorld = async (
     await clock.sleep(ms);
   };
   const skewed = skewedClock(clock, story);
-  const deploy = (name: PlaneName) => {
+  const deploy = (name: PlaneName): Promise<Plane> => {
     const sizes = witnessSizes({
       stack: STACKS[name],
       signals: truth.signals,
@@ -184,7 +185,14 @@ export const startSimulatedWorld = async (
       checksLaunches: story.changesAccount === true,
       needsSignatures: story.needsSignatures === true,
       health,
-      ...(judgesOutcomes && { onPlan: laws.onPlan }),
+      ...(judgesOutcomes && {
+        onPlan: laws.onPlan,
+        alarms: watchAlarms(
+          () => planes[name].status(),
+          () => clock.now(),
+          checks,
+        ),
+      }),
       cloud,
       name,
       clock: skewed,

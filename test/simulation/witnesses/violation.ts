@@ -72,6 +72,7 @@ export const RULES = {
   timer: 'without new input, no plan acts or changes its problems before its timer',
   accounted: 'every member that is due, and every empty place, has an action or a wait',
   poke: 'waking an idle group changes neither the cloud nor its status',
+  alarm: 'while the cause of an alarm about groups or uploads lasts, status has an entry for it',
   error: 'nothing fails with an unexpected error',
   event: 'everything refused or failed leaves an event, with its reason',
   liveness: 'when the faults stop, every group converges',
@@ -96,4 +97,5 @@ export const isOutcome = (rule: Rule): boolean =>
     'timer',
     'accounted',
     'poke',
+    'alarm',
   ].includes(rule);
