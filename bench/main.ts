@@ -2,10 +2,12 @@
  * `npm run bench [-- NAME…] [--hours N] [--traces DIR] [--markdown | --json] [--write]` runs the named measurements, or all.
  * It exits 1 when a target is missed or a count differs from the docs. `--write` updates the docs instead of comparing.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { isMissed, type Measurement } from './figure.js';
 import { measureBacklog } from './measure-backlog.js';
+import { measureCommit } from './measure-commit.js';
 import { measureConverge } from './measure-converge.js';
 import { measureHeal } from './measure-heal.js';
 import { measureLambdas } from './measure-lambdas.js';
@@ -43,6 +45,7 @@ const MEASUREMENTS: readonly Measurement[] = [
   measureLoad,
   measureZone,
   measureLambdas,
+  measureCommit,
 ];
 
 const { values, positionals } = parseArgs({

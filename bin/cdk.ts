@@ -19,10 +19,16 @@ const list = (key: string): readonly string[] =>
     .split(/[\s,]+/)
     .filter(Boolean);
 const stackName = text('stackName');
+const memory: unknown = app.node.tryGetContext('commitMemorySize');
+if (memory !== undefined && !/^\d+$/.test(String(memory)))
+  throw new Error(`commitMemorySize is "${memory}": give a number of megabytes, such as 1024`);
 
 new HoldfastStack(app, 'Holdfast', {
   ...(stackName ? { stackName } : {}),
   volumeKeyArns: list('volumeKeys'),
-  controlPlane: { dashboard: text('dashboard') === 'true' },
+  controlPlane: {
+    dashboard: text('dashboard') === 'true',
+    ...(memory === undefined ? {} : { commitMemorySize: Number(memory) }),
+  },
 });
 app.synth();

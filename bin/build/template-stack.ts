@@ -15,10 +15,11 @@ import {
   PolicyDocument,
   PolicyStatement,
 } from 'aws-cdk-lib/aws-iam';
-import type { FunctionName } from '../../lib/core/deployment.js';
+import { DEFAULT_MEGABYTES, type FunctionName } from '../../lib/core/deployment.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
 import { GroupResource } from '../../lib/infra/functions/group-resource.js';
+import { MOST_MEGABYTES } from '../../lib/infra/functions/holdfast-function.js';
 import { passRole } from '../../lib/infra/functions/reconcile.js';
 import { acknowledge } from '../../lib/infra/iam/acknowledge.js';
 import { volumeKeyStatements } from '../../lib/infra/iam/instance-statements.js';
@@ -96,6 +97,14 @@ export class TemplateStack extends Stack {
       ...props,
       name: Aws.STACK_NAME,
       outputPrefix: '',
+      commitMemorySize: new CfnParameter(this, 'CommitMemorySize', {
+        type: 'Number',
+        description:
+          'Megabytes of the two functions that commit; some new accounts refuse more than the default',
+        default: String(DEFAULT_MEGABYTES),
+        minValue: DEFAULT_MEGABYTES,
+        maxValue: MOST_MEGABYTES,
+      }).valueAsNumber,
       permissionsBoundary: ManagedPolicy.fromManagedPolicyArn(this, 'Boundary', this.#boundaryArn()),
     });
     for (const [name, list] of Object.entries(LIST_PARAMETERS)) this.#addList(plane, name, list);

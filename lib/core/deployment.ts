@@ -23,18 +23,24 @@ export interface FunctionShape {
   readonly description: string;
 }
 
-/** Lambda gives CPU by memory: at 512 MB a commit of a thousand groups would take half of its minute. */
-const COMMITTING_MEGABYTES = 1024;
+/**
+ * No function has more memory by default. New accounts have a reduced quota (Lambda Developer Guide, "Lambda quotas"), and users
+ * report that it can be this low. `npm run bench -- commit` measures the largest commit against it.
+ */
+export const DEFAULT_MEGABYTES = 512;
+
+/** Lambda allocates CPU by memory, so the largest commit needs most of a minute even before its groups have instances. */
+const COMMITTING_SECONDS = 120;
 
 export const FUNCTION_SHAPES: Readonly<Record<FunctionName, FunctionShape>> = {
   'group-api': {
-    timeoutSeconds: 60,
-    memoryMegabytes: COMMITTING_MEGABYTES,
+    timeoutSeconds: COMMITTING_SECONDS,
+    memoryMegabytes: DEFAULT_MEGABYTES,
     description: 'JSON-RPC: every command of a user',
   },
   'config-uploaded': {
-    timeoutSeconds: 60,
-    memoryMegabytes: COMMITTING_MEGABYTES,
+    timeoutSeconds: COMMITTING_SECONDS,
+    memoryMegabytes: DEFAULT_MEGABYTES,
     description: 'commits or plans uploaded config files',
   },
   'instance-changed': {
@@ -44,13 +50,17 @@ export const FUNCTION_SHAPES: Readonly<Record<FunctionName, FunctionShape>> = {
   },
   sweep: {
     timeoutSeconds: 50,
-    memoryMegabytes: 512,
+    memoryMegabytes: DEFAULT_MEGABYTES,
     description: 'each minute: wakes groups that need a pass',
   },
-  reconcile: { timeoutSeconds: 60, memoryMegabytes: 512, description: 'one pass over one group' },
+  reconcile: {
+    timeoutSeconds: 60,
+    memoryMegabytes: DEFAULT_MEGABYTES,
+    description: 'one pass over one group',
+  },
   'check-health': {
     timeoutSeconds: 30,
-    memoryMegabytes: 512,
+    memoryMegabytes: DEFAULT_MEGABYTES,
     description: "asks flavors for the health of a rollout's new instances",
   },
   'start-rollout': {

@@ -123,6 +123,13 @@ export interface ControlPlaneProps {
    */
   readonly auditBucket?: boolean | AuditOptions;
   /**
+   * The megabytes of the two functions that commit, up to 10,240. More makes commits of hundreds of groups faster.
+   *
+   * Some new accounts refuse more than the default.
+   * @default 512
+   */
+  readonly commitMemorySize?: number;
+  /**
    * How long CloudWatch keeps the logs of the functions and state machines.
    * @default one month
    */

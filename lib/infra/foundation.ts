@@ -33,6 +33,7 @@ export interface Foundation {
   readonly instancePluginAliases: InstancePluginAliases;
   /** The ARNs of the functions that hooks may invoke. */
   readonly hookFunctions: readonly string[];
+  readonly commitMemorySize?: number;
   readonly logRetention: RetentionDays;
   /** Present if documents must be signed. */
   readonly signers?: object;

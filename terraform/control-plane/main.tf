@@ -43,6 +43,7 @@ resource "aws_cloudformation_stack" "this" {
     NetworkInterfaceIds    = join(",", var.network_interface_ids)
     ImageParameterArns     = join(",", var.image_parameter_arns)
     PermissionsBoundaryArn = var.permissions_boundary_arn
+    CommitMemorySize       = var.commit_memory_size
     AllowDestroy           = var.allow_destroy
 
     # The provider saves template_url even if the update fails, but reads parameters back. So the next plan offers the upgrade again.

@@ -95,6 +95,18 @@ variable "permissions_boundary_arn" {
   nullable    = false
 }
 
+variable "commit_memory_size" {
+  description = "Megabytes of the two functions that commit. Some new accounts refuse more than the default."
+  type        = number
+  default     = 512
+  nullable    = false
+
+  validation {
+    condition     = var.commit_memory_size >= 512 && var.commit_memory_size <= 10240 && floor(var.commit_memory_size) == var.commit_memory_size
+    error_message = "Give whole megabytes from 512 to 10240. Got: ${var.commit_memory_size}."
+  }
+}
+
 variable "allow_destroy" {
   description = "Whether groups may set on_delete to \"destroy\"."
   type        = bool

@@ -108,8 +108,8 @@ describe('the config bucket', () => {
 
 describe('the functions', () => {
   const SHAPES = [
-    ['JSON-RPC: every command of a user', 60, 1024],
-    ['commits or plans uploaded config files', 60, 1024],
+    ['JSON-RPC: every command of a user', 120, 512],
+    ['commits or plans uploaded config files', 120, 512],
     ['turns EC2 events into wakes', 30, 256],
     ['each minute: wakes groups that need a pass', 50, 512],
     ['one pass over one group', 60, 512],

@@ -107,6 +107,17 @@ describe('the plain template', () => {
     expect([...values, '', 'web'].filter((it) => !pattern.test(it))).toEqual(['web']);
   });
 
+  it('sizes the functions that commit by a parameter, whose change publishes a new version for the aliases', () => {
+    const sized = Object.entries(template.Resources).filter(([, it]) =>
+      JSON.stringify(it).includes('{"Ref":"CommitMemorySize"}'),
+    );
+    expect(
+      sized
+        .map(([id]) => /^ControlPlane(\w+?)HandlerFunction(CurrentVersion)?/.exec(id)?.slice(1).join(''))
+        .sort(),
+    ).toEqual(['ConfigUploaded', 'GroupApi', 'GroupApiCurrentVersion']);
+  });
+
   it('lets the group function destroy only with AllowDestroy', () => {
     const aliases = (given: object) =>
       permissions(template, { ...defaults(), ...given }).flatMap(

@@ -1,5 +1,4 @@
 import { inFlight } from '../../core/base/in-flight.js';
-import { FUNCTION_SHAPES } from '../../core/deployment.js';
 import type { OpenCommit } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { CommitRequest } from './commit-request.js';
@@ -10,6 +9,9 @@ export const WRITES_AT_ONCE = 25;
 
 /** Added to a function's timeout: until then its writes may still arrive. */
 export const MARGIN_MS = 10_000;
+
+/** The time for a commit's writes, after which `finishCommit` takes over. Both write conditionally, so they may overlap. */
+const WRITING_MS = 60_000;
 
 /** Records a commit of several groups before the first write, so that it can be finished after a crash. One group needs no record. */
 export const openCommit = async (
@@ -44,7 +46,7 @@ export const openCommit = async (
     ...(runtime.by === undefined ? {} : { by: runtime.by }),
     id: runtime.random.id(),
     startedAt,
-    until: startedAt + FUNCTION_SHAPES['group-api'].timeoutSeconds * 1000 + MARGIN_MS,
+    until: startedAt + WRITING_MS + MARGIN_MS,
     groups: changing.map(({ parsed, record, revision, fallbackLimit, documentSize }) => ({
       id: parsed.spec.id,
       specHash: revision.specHash,

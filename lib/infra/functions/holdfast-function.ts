@@ -1,4 +1,4 @@
-import { Duration, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { Duration, RemovalPolicy, Stack, Token, Tokenization } from 'aws-cdk-lib';
 import {
   Effect,
   ManagedPolicy,
@@ -16,7 +16,7 @@ import {
 } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
-import { ENVIRONMENT, FUNCTION_SHAPES, type FunctionName } from '../../core/deployment.js';
+import { DEFAULT_MEGABYTES, ENVIRONMENT, FUNCTION_SHAPES, type FunctionName } from '../../core/deployment.js';
 import { bundleOf } from '../bundles.js';
 import type { Foundation } from '../foundation.js';
 import { acknowledgeWildcards, type Wildcard } from '../iam/acknowledge.js';
@@ -60,6 +60,7 @@ export class HoldfastFunction extends Construct {
     super(scope, id);
     const { foundation, name } = props;
     const shape = FUNCTION_SHAPES[name];
+    const memorySize = memoryOf(name, foundation);
     const logGroup = new LogGroup(this, 'Log', {
       retention: foundation.logRetention,
       removalPolicy: RemovalPolicy.DESTROY,
@@ -105,7 +106,12 @@ export class HoldfastFunction extends Construct {
       role: this.role,
       logGroup,
       timeout: Duration.seconds(shape.timeoutSeconds),
-      memorySize: shape.memoryMegabytes,
+      memorySize,
+      // The aliases invoke a version, which keeps the size that it was published with. The CDK cannot see a parameter change,
+      // but a new description replaces the version.
+      ...(Token.isUnresolved(memorySize)
+        ? { currentVersionOptions: { description: `${Tokenization.stringifyNumber(memorySize)} MB` } }
+        : {}),
       ...(foundation.vpc ? { vpc: foundation.vpc } : {}),
       ...(foundation.vpcSubnets ? { vpcSubnets: foundation.vpcSubnets } : {}),
       environment: {
@@ -117,6 +123,22 @@ export class HoldfastFunction extends Construct {
     });
   }
 }
+
+/** Lambda Developer Guide, "Lambda quotas". */
+export const MOST_MEGABYTES = 10_240;
+
+const memoryOf = (name: FunctionName, { commitMemorySize: size }: Foundation): number => {
+  if (size === undefined || (name !== 'group-api' && name !== 'config-uploaded'))
+    return FUNCTION_SHAPES[name].memoryMegabytes;
+  if (
+    Token.isUnresolved(size) ||
+    (Number.isInteger(size) && size >= DEFAULT_MEGABYTES && size <= MOST_MEGABYTES)
+  )
+    return size;
+  throw new Error(
+    `commitMemorySize is ${size}: give whole megabytes from ${DEFAULT_MEGABYTES} to ${MOST_MEGABYTES}`,
+  );
+};
 
 /** The functions that call instance plugins, and through which alias. */
 const INSTANCE_PLUGIN_ALIAS: Readonly<Record<string, keyof InstancePluginAliases>> = {
