@@ -43,6 +43,7 @@ import { specParser } from '../lib/config/spec-parser.js';
 import { stsEndpoint } from '../lib/core/access/caller-proof.js';
 import type { Team } from '../lib/core/access/team.js';
 import { ENVIRONMENT, SWEEP_PERIOD_SECONDS } from '../lib/core/deployment.js';
+import { fromShortForm } from '../lib/core/document-names.js';
 import { flavorRegistry } from '../lib/flavors/index.js';
 import type { Callers } from '../lib/ports/callers.js';
 import type { TimerClock } from '../lib/ports/clock.js';
@@ -215,9 +216,9 @@ const readNames = (environment: Environment) => {
   };
 };
 
-/** Parses the JSON object that maps our documents to their names in Systems Manager. */
-const documentsOf = (text: string | undefined): Readonly<Record<string, string>> =>
-  text === undefined || text === '' ? {} : documentNamesSchema.parse(JSON.parse(text));
+/** Maps our documents to their names in Systems Manager. */
+const documentsOf = (text = ''): Readonly<Record<string, string>> =>
+  text.startsWith('{') ? documentNamesSchema.parse(JSON.parse(text)) : fromShortForm(text);
 
 const pluginsOf = (text: string | undefined): Readonly<Record<string, string>> =>
   text === undefined || text === '' ? {} : pluginFunctionsSchema.parse(JSON.parse(text));

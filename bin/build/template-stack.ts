@@ -18,6 +18,7 @@ import {
 import { DEFAULT_MEGABYTES, type FunctionName } from '../../lib/core/deployment.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
+import { ANY_STACK_NAME } from '../../lib/infra/deployed-value.js';
 import { GroupResource } from '../../lib/infra/functions/group-resource.js';
 import { MOST_MEGABYTES } from '../../lib/infra/functions/holdfast-function.js';
 import { passRole } from '../../lib/infra/functions/reconcile.js';
@@ -93,6 +94,7 @@ export class TemplateStack extends Stack {
       description: 'Holdfast: groups of EC2 instances as declared',
       synthesizer: new DefaultStackSynthesizer({ generateBootstrapVersionRule: false }),
     });
+    this.node.setContext(ANY_STACK_NAME, true);
     const plane = new ControlPlane(this, 'ControlPlane', {
       ...props,
       name: Aws.STACK_NAME,

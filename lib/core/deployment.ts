@@ -220,7 +220,7 @@ export const ENVIRONMENT = {
   ec2Calls: 'HOLDFAST_EC2_CALLS',
   /** Milliseconds between two dry runs of launch checks. Without it there are no checks. */
   launchChecks: 'HOLDFAST_LAUNCH_CHECK_MS',
-  /** The AWS names of our SSM documents, keyed by our own names and `DOCUMENT_PREFIX`: a JSON object. */
+  /** The AWS names of our SSM documents, keyed by our own names and `DOCUMENT_PREFIX`: a JSON object, or its `shortForm`. */
   documents: 'HOLDFAST_DOCUMENTS',
   /** Set only for `start-rollout`: the other functions request executions through an event. */
   rollingUpdate: 'HOLDFAST_ROLLING_UPDATE_ARN',

@@ -1,4 +1,4 @@
-import { Duration, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { Duration, RemovalPolicy } from 'aws-cdk-lib';
 import { ArnPrincipal, PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IKey } from 'aws-cdk-lib/aws-kms';
 import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
@@ -29,12 +29,6 @@ export interface AuditOptions {
 }
 
 /**
- * The stack's name must be this many characters shorter, so that the bucket's name fits into the functions'
- * environment.
- */
-const ROOM = 5;
-
-/**
  * Stores every command, document, plan and termination under Object Lock. Holdfast only writes to it, and it outlives
  * the stack.
  */
@@ -48,16 +42,9 @@ export class AuditBucket extends Construct {
       readonly encryptionKey?: IKey | undefined;
       /** The functions that run commands and terminate instances. */
       readonly writers: readonly LambdaFunction[];
-      /** The limit that applies without an audit bucket. */
-      readonly longestStackName: number;
     },
   ) {
     super(scope, id);
-    const { stackName } = Stack.of(this);
-    if (stackName.length > props.longestStackName - ROOM)
-      throw new Error(
-        `the stack's name "${stackName}" has ${stackName.length} characters: with auditBucket, use up to ${props.longestStackName - ROOM}`,
-      );
     const retention = props.retention ?? Duration.days(400);
     const days = retention.toDays({ integral: false });
     if (!Number.isInteger(days) || days < 1)

@@ -18,7 +18,7 @@ import {
 import { AuditBucket } from './audit-bucket.js';
 import { ConfigBucket } from './config-bucket.js';
 import type { ControlPlaneProps } from './control-plane-props.js';
-import { Documents, longestStackName } from './documents.js';
+import { Documents } from './documents.js';
 import type { Foundation } from './foundation.js';
 import { AlarmRemoval } from './functions/alarm-removal.js';
 import { CheckHealth } from './functions/check-health.js';
@@ -30,7 +30,7 @@ import { RollingUpdate } from './functions/rolling-update.js';
 import { StartRollout } from './functions/start-rollout.js';
 import { Sweep } from './functions/sweep.js';
 import { GroupTable } from './group-table.js';
-import { instancePluginAliases, instancePluginCharacters } from './instance-plugins.js';
+import { instancePluginAliases } from './instance-plugins.js';
 import { AlarmTopic } from './monitoring/alarm-topic.js';
 import { Alarms } from './monitoring/alarms.js';
 import { ChatMessages } from './monitoring/chat-messages.js';
@@ -198,20 +198,14 @@ export class ControlPlane extends Construct {
         ...options,
         ...key,
         writers,
-        longestStackName: longestStackName(props.secretsEncryptionKey !== undefined),
       }).bucket;
     }
     if (props.permissionsBoundary) PermissionsBoundary.of(this).apply(props.permissionsBoundary);
     const committing = [this.#api.function, uploads.function];
     this.#isSigned = props.signers !== undefined;
-    const taken = props.signers ? askForSignatures(props.signers, [...committing, sweep.function]) : 0;
+    if (props.signers) askForSignatures(props.signers, [...committing, sweep.function]);
     if (props.signers?.emergencyRole) this.#api.grantEmergency(props.signers.emergencyRole);
-    this.#teams = new Teams(
-      committing,
-      this.nodeRole,
-      taken + instancePluginCharacters(foundation.instancePluginAliases),
-      Object.keys(props.instancePlugins ?? {}),
-    );
+    this.#teams = new Teams(committing, this.nodeRole, Object.keys(props.instancePlugins ?? {}));
     this.#outputs.ofControlPlane(this.#api, config.bucket, this.stackTag);
     this.node.addValidation({ validate: () => sizeMistakes(this) });
   }

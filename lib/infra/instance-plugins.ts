@@ -59,7 +59,3 @@ export const callInstancePlugins = (arns: PluginArns): PolicyStatement[] => {
 
 export const instancePluginEnvironment = (scope: Construct, arns: PluginArns): Record<string, string> =>
   Object.keys(arns).length === 0 ? {} : { [ENVIRONMENT.instancePlugins]: Stack.of(scope).toJsonString(arns) };
-
-/** The characters that the plugins may take in a function's environment: an alias's ARN has about 160. */
-export const instancePluginCharacters = ({ reads }: InstancePluginAliases): number =>
-  Object.keys(reads).reduce((sum, name) => sum + name.length + 160, 0);

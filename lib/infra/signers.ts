@@ -23,25 +23,16 @@ export interface Signers {
   readonly emergencyRole?: IRole;
 }
 
-/** Lambda has 4 KB for a function's environment, and the limits of teams need room in it, too. */
-const MOST_CHARACTERS = 1_900;
-
 /**
  * Puts the signers into the environment of the functions that need them.
- * @returns the number of characters used.
  * @throws an error that lists every invalid setting.
  */
 export const askForSignatures = (
   { threshold, keys }: Signers,
   functions: readonly LambdaFunction[],
-): number => {
+): void => {
   const mistakes = signersMistakes({ threshold, keys });
   if (mistakes.length > 0) throw new Error(mistakes.map((mistake) => `signers.${mistake}`).join('\n'));
   const text = JSON.stringify({ threshold, keys: keys.map((key) => key.trim()) });
-  if (text.length > MOST_CHARACTERS)
-    throw new Error(
-      `signers.keys take ${text.length} characters, and the functions have room for ${MOST_CHARACTERS}: name fewer, Ed25519 keys are the shortest`,
-    );
   for (const one of functions) one.addEnvironment(ENVIRONMENT.signers, text);
-  return text.length;
 };

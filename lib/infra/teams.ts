@@ -2,7 +2,6 @@ import { Lazy, Stack, Token } from 'aws-cdk-lib';
 import type { IInstanceProfile, IRole } from 'aws-cdk-lib/aws-iam';
 import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import { ENVIRONMENT } from '../core/deployment.js';
-import { LONGEST_STACK_NAME } from './documents.js';
 import type { NodeRole } from './node-role.js';
 
 /**
@@ -63,37 +62,17 @@ export class Teams {
   readonly #byName = new Map<string, Limits>();
   readonly #functions: readonly LambdaFunction[];
   readonly #nodeRole: NodeRole;
-  readonly #room: number;
   readonly #instancePlugins: readonly string[];
 
-  /**
-   * @param functions the functions that commit.
-   * @param taken the characters of their environment that other settings use.
-   */
-  constructor(
-    functions: readonly LambdaFunction[],
-    nodeRole: NodeRole,
-    taken: number,
-    instancePlugins: readonly string[],
-  ) {
+  /** @param functions the functions that commit. */
+  constructor(functions: readonly LambdaFunction[], nodeRole: NodeRole, instancePlugins: readonly string[]) {
     this.#instancePlugins = instancePlugins;
-    this.#room = MOST_CHARACTERS - taken;
     this.#functions = functions;
     this.#nodeRole = nodeRole;
   }
 
   get names(): readonly string[] {
     return [...this.#byName.keys()];
-  }
-
-  #checkSize(): void {
-    const plain = (name: string) => (Token.isUnresolved(name) ? 'x'.repeat(LONGEST_NAME) : name);
-    const all = [...this.#byName].map(([name, it]) => [name, { ...it, profiles: it.profiles.map(plain) }]);
-    const { length } = JSON.stringify(Object.fromEntries(all));
-    if (length <= this.#room) return;
-    throw new Error(
-      `the limits of ${this.#byName.size} teams take ${length} characters, and the functions have room for ${this.#room}: let teams share a grant, or use patterns and fewer nodeRoles`,
-    );
   }
 
   /** Puts a team into the functions' environment. @returns its name. */
@@ -121,18 +100,9 @@ export class Teams {
       }
     }
     this.#byName.set(name, limits);
-    this.#checkSize();
     return name;
   }
 }
-
-/**
- * Lambda has 4 KB for a function's environment (Lambda Developer Guide, "Lambda quotas"), and resource names take up to
- * half of it.
- */
-const MOST_CHARACTERS = 1_900;
-/** A name that CloudFormation generates has the stack's name, 24 characters of the logical ID and 12 random ones. */
-const LONGEST_NAME = LONGEST_STACK_NAME + 38;
 
 export const teamName = ({ name, groups }: Team): string =>
   name ?? (groups[0] ?? '').replace(/[^A-Za-z0-9]+/g, '-').replace(/^-|-$/g, '');

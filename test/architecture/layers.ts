@@ -62,6 +62,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
   'lib/infra': {
     layers: [
       'lib/core/deployment.ts',
+      'lib/core/document-names.ts',
       'lib/core/base/id-pattern.ts',
       'lib/core/member/tags.ts',
       'lib/core/spec/instance-plugin.ts',

@@ -43,9 +43,7 @@ describe('the audit bucket', () => {
     expect(allowed[0].Principal.AWS).toHaveLength(3);
   });
 
-  it('refuses a fractional number of days, and a name too long for the bucket name', () => {
+  it('refuses a fractional number of days', () => {
     expect(() => made({ retention: Duration.hours(30) })).toThrow('give whole days');
-    expect(() => made(true, 's'.repeat(71))).toThrow('use up to 70');
-    expect(() => made(true, 's'.repeat(70))).not.toThrow();
   });
 });

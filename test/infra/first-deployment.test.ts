@@ -4,8 +4,8 @@ import { Role } from 'aws-cdk-lib/aws-iam';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { describe, expect, it } from 'vitest';
 import { FUNCTIONS } from '../../lib/core/deployment.js';
-import { longestStackName } from '../../lib/infra/documents.js';
 import { HoldfastStack } from '../../lib/infra/holdfast-stack.js';
+import { deployedValues, environmentBytes } from '../support/deployed-names.js';
 import {
   appLikeOurs,
   fakeBundles,
@@ -15,7 +15,7 @@ import {
 } from '../support/synthesized.js';
 
 /** Every property that adds to a policy, under the longest name. */
-function largest(longest: string, hasSecretsKey: boolean): Synthesized {
+function largest(longest: string): Synthesized {
   const app = appLikeOurs();
   const around = new Stack(app, 'Around');
   const arn = (kind: string, index: number) =>
@@ -32,7 +32,8 @@ function largest(longest: string, hasSecretsKey: boolean): Synthesized {
         privateSubnetIds: ['subnet-1'],
       }),
       encryptionKey: key(0),
-      ...(hasSecretsKey ? { secretsEncryptionKey: key(9) } : {}),
+      secretsEncryptionKey: key(9),
+      auditBucket: true,
       nodeRoles: Array.from({ length: 15 }, (_, index) =>
         Role.fromRoleArn(around, `Role${index}`, arn('node', index)),
       ),
@@ -43,43 +44,23 @@ function largest(longest: string, hasSecretsKey: boolean): Synthesized {
   return synthesizedFrom(stack, stack.controlPlane);
 }
 
-const lengthOf = (value: unknown): number => JSON.stringify(value).replace(/\s/g, '').length;
-
 describe('the first deployment', () => {
-  it.each([
-    ['without', false],
-    ['with', true],
-  ])(
-    'fits into the limits of IAM and Lambda with every property and the longest name, %s a key for secrets',
-    (_, hasSecretsKey) => {
-      const longest = 's'.repeat(longestStackName(hasSecretsKey));
-      const { template, values, functions } = largest(longest, hasSecretsKey);
-      /** CloudFormation begins names with the stack's, and ends them with twelve letters and digits. */
-      const physical = (id: string) => `${longest}-${id.slice(0, 24)}-${'x'.repeat(12)}`;
-      const named = (value: unknown): string =>
-        Object.keys(template.Resources).reduce(
-          (text, id) => text.replaceAll(new RegExp(`\\b${id}\\b`, 'g'), physical(id)),
-          JSON.stringify(value),
-        );
-      for (const [id, { Type, Properties }] of Object.entries(template.Resources)) {
-        // IAM User Guide, "IAM and AWS STS quotas": white space does not count.
-        if (Type === 'AWS::IAM::ManagedPolicy')
-          expect(named(values.resolve(Properties?.PolicyDocument)).length, id).toBeLessThan(6_144);
-        const inline =
-          Type === 'AWS::IAM::Role' && Array.isArray(Properties?.Policies) ? Properties.Policies : [];
-        const sizes = inline.map((it) => named(values.resolve(it.PolicyDocument)).length);
-        expect(
-          sizes.reduce((sum, size) => sum + size, 0),
-          id,
-        ).toBeLessThan(10_240);
-      }
-      for (const name of FUNCTIONS) {
-        const { Environment } = Object(values.resolve(template.Resources[functions[name]]?.Properties));
-        const variables: Record<string, string> = JSON.parse(named(Object(Environment).Variables));
-        expect(lengthOf(variables), name).toBeLessThan(4_096);
-      }
-    },
-  );
+  it('fits into the limits of IAM and Lambda with every property and the longest name', () => {
+    const longest = 's'.repeat(128);
+    const { template } = largest(longest);
+    const values = deployedValues(template, longest);
+    const lengthOf = (value: unknown): number => JSON.stringify(values.resolve(value)).length;
+    for (const [id, { Type, Properties }] of Object.entries(template.Resources)) {
+      // IAM User Guide, "IAM and AWS STS quotas": white space does not count.
+      if (Type === 'AWS::IAM::ManagedPolicy')
+        expect(lengthOf(Properties?.PolicyDocument), id).toBeLessThan(6_144);
+      const inline =
+        Type === 'AWS::IAM::Role' && Array.isArray(Properties?.Policies) ? Properties.Policies : [];
+      expect(lengthOf(inline.map((it) => it.PolicyDocument)), id).toBeLessThan(10_240);
+      if (Type === 'AWS::Lambda::Function') expect(Properties?.MemorySize, id).toBeLessThanOrEqual(512);
+    }
+    expect(environmentBytes(template, longest)).toBeLessThanOrEqual(4_096);
+  });
 
   it('creates five Systems Manager documents at a time', () => {
     const documents = Object.entries(synthesized().template.Resources).filter(
@@ -93,12 +74,11 @@ describe('the first deployment', () => {
   });
 
   it.each([
-    ['awsholdfast', "are AWS's own"],
-    ['s'.repeat(76), 'use up to 75,'],
-  ])('is refused at synth for a stack called %s', (stackName, message) => {
-    const make = () =>
-      new HoldfastStack(appLikeOurs(), 'Holdfast', { stackName, controlPlane: { bundles: fakeBundles() } });
-    expect(make).toThrow(message);
+    ['awsholdfast', 512, "are AWS's own"],
+    ['Holdfast', 256, 'commitMemorySize is 256: give whole megabytes from 512 to 10240'],
+  ])('is refused at synth for a stack called %s with %i MB', (stackName, commitMemorySize, message) => {
+    const controlPlane = { bundles: fakeBundles(), commitMemorySize };
+    expect(() => new HoldfastStack(appLikeOurs(), 'Holdfast', { stackName, controlPlane })).toThrow(message);
   });
 
   it('denies every function access to secrets, which the AWS managed key would otherwise decrypt', () => {

@@ -72,11 +72,9 @@ describe('signers', () => {
 
   it('fail the synth when they exceed the size of a Lambda environment', () => {
     const folder = testFolder();
-    const many = Array.from({ length: 23 }, (_, index) => sshOwner(folder, `k${index}`).line);
-    expect(() => shop(() => ({ keys: many }))).toThrow(/signers.keys take 2\d\d\d characters/);
-    const { stack, plane } = shop(() => ({ keys: many.slice(0, 21) }));
-    expect(() => plane.grantCommit(role(stack, 'Web'), { groups: ['web-with-a-long-name-*'] })).toThrow(
-      'room for',
+    const many = Array.from({ length: 36 }, (_, index) => sshOwner(folder, `k${index}`).line);
+    expect(() => Template.fromStack(shop(() => ({ keys: many })).stack)).toThrow(
+      /HOLDFAST_SIGNERS has 3\d{3}: name fewer signers/,
     );
   });
 });

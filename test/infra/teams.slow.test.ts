@@ -93,9 +93,10 @@ describe('grantCommit to a team', () => {
   it('refuses more teams than the environment of a function holds', () => {
     const { plane, role } = shop();
     const all = Array.from({ length: 30 }, (_, index) => `team-${index}`);
-    expect(() => {
-      for (const name of all) plane.grantCommit(role(name), { groups: [`${name}-*`] });
-    }).toThrow(/the limits of 1\d teams take \d+ characters/);
+    for (const name of all) plane.grantCommit(role(name), { groups: [`${name}-*`] });
+    expect(() => Template.fromStack(Stack.of(plane))).toThrow(
+      /HOLDFAST_TEAMS has \d+: let teams share a grant/,
+    );
   });
 
   it('requires the instance profile of a role that NodeRole did not create', () => {

@@ -7,8 +7,8 @@ import { TemplateStack } from '../../bin/build/template-stack.js';
 import { GROUP_ID_PATTERN } from '../../lib/core/base/ids.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
-import { LONGEST_STACK_NAME } from '../../lib/infra/documents.js';
 import { type Template, TemplateValues } from '../../lib/local/account/template-values.js';
+import { environmentBytes } from '../support/deployed-names.js';
 import { appLikeOurs, fakeBundles, PLACE } from '../support/synthesized.js';
 
 interface Parameter {
@@ -118,6 +118,10 @@ describe('the plain template', () => {
     ).toEqual(['ConfigUploaded', 'GroupApi', 'GroupApiCurrentVersion']);
   });
 
+  it("fits Lambda's environment under the longest name of a stack", () => {
+    expect(environmentBytes(template, 's'.repeat(128), 'ap-southeast-1')).toBeLessThanOrEqual(4096);
+  });
+
   it('lets the group function destroy only with AllowDestroy', () => {
     const aliases = (given: object) =>
       permissions(template, { ...defaults(), ...given }).flatMap(
@@ -173,8 +177,7 @@ describe('the Terraform modules', () => {
     expect(Object.keys(template.Outputs ?? {})).toEqual(expect.arrayContaining(used));
   });
 
-  it('accept the names and IDs that the control plane accepts', () => {
+  it('accept the IDs that the control plane accepts', () => {
     expect(variablesOf('group').id).toContain(GROUP_ID_PATTERN.source);
-    expect(variablesOf('control-plane').name).toContain(`{0,${LONGEST_STACK_NAME - 1}}`);
   });
 });

@@ -31,7 +31,8 @@ export class CheckHealth extends Construct {
     this.function = new HoldfastFunction(this, 'Handler', {
       name: 'check-health',
       foundation,
-      environment: { ...foundation.documents.of('look').environment, ...inLine(foundation) },
+      documents: foundation.documents.of('look'),
+      environment: inLine(foundation),
       statements: [
         onTable(foundation, 'BatchWriteItem', 'GetItem', 'Query', 'UpdateItem'),
         describeEc2('DescribeInstanceStatus'),

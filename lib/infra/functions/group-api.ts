@@ -46,8 +46,8 @@ export class GroupApi extends Construct {
     this.function = new HoldfastFunction(this, 'Handler', {
       name: 'group-api',
       foundation,
+      documents: foundation.documents.of('look'),
       environment: {
-        ...foundation.documents.of('look').environment,
         [ENVIRONMENT.reconcile]: reconcile.functionName,
       },
       // Hooks close a loop: reconcile, the hook's function, this one, the wake queue. Lambda would drop about the 16th answer in a row

@@ -18,6 +18,7 @@ import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 import { DEFAULT_MEGABYTES, ENVIRONMENT, FUNCTION_SHAPES, type FunctionName } from '../../core/deployment.js';
 import { bundleOf } from '../bundles.js';
+import type { SendableDocuments } from '../documents.js';
 import type { Foundation } from '../foundation.js';
 import { acknowledgeWildcards, type Wildcard } from '../iam/acknowledge.js';
 import { viaService } from '../iam/via-service.js';
@@ -26,6 +27,7 @@ import {
   type InstancePluginAliases,
   instancePluginEnvironment,
 } from '../instance-plugins.js';
+import { fitEnvironment } from './fit-environment.js';
 
 export interface HoldfastFunctionProps {
   readonly name: FunctionName;
@@ -39,6 +41,8 @@ export interface HoldfastFunctionProps {
   readonly policies?: Readonly<Record<string, readonly PolicyStatement[]>>;
   /** Reasons for the wildcards among the statements. */
   readonly wildcards?: readonly Wildcard[];
+  /** The documents whose names the function needs. */
+  readonly documents?: SendableDocuments;
   readonly environment?: Readonly<Record<string, string>>;
   /** @default Lambda stops chains of invocations that appear recursive */
   readonly recursiveLoop?: RecursiveLoop;
@@ -108,7 +112,7 @@ export class HoldfastFunction extends Construct {
       timeout: Duration.seconds(shape.timeoutSeconds),
       memorySize,
       // The aliases invoke a version, which keeps the size that it was published with. The CDK cannot see a parameter change,
-      // but a new description replaces the version.
+      // but a new description replaces the version (CloudFormation Template Reference, AWS::Lambda::Version).
       ...(Token.isUnresolved(memorySize)
         ? { currentVersionOptions: { description: `${Tokenization.stringifyNumber(memorySize)} MB` } }
         : {}),
@@ -117,10 +121,12 @@ export class HoldfastFunction extends Construct {
       environment: {
         ...commonEnvironment(foundation),
         ...instancePluginEnvironment(this, instancePlugins),
+        ...props.documents?.environment,
         ...props.environment,
       },
       ...(props.recursiveLoop ? { recursiveLoop: props.recursiveLoop } : {}),
     });
+    fitEnvironment(this.function, name, props.documents?.shortEnvironment);
   }
 }
 

@@ -64,8 +64,8 @@ export class Reconcile extends Construct {
     const built = new HoldfastFunction(this, 'Handler', {
       name: 'reconcile',
       foundation,
+      documents: foundation.documents.of('all'),
       environment: {
-        ...foundation.documents.of('all').environment,
         ...inLine(foundation),
         ...withLaunchChecks(foundation),
       },

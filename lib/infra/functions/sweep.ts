@@ -46,8 +46,8 @@ export class Sweep extends Construct {
     this.function = new HoldfastFunction(this, 'Handler', {
       name: 'sweep',
       foundation,
+      documents: foundation.documents.of('look'),
       environment: {
-        ...foundation.documents.of('look').environment,
         ...withLaunchChecks(foundation),
         [ENVIRONMENT.reconcile]: reconcile.functionName,
       },

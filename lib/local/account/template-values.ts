@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 export interface Place {
   readonly region: string;
   readonly account: string;
+  readonly stackName?: string;
   /** Physical names by logical id, where they are not the logical id itself. */
   readonly names?: Readonly<Record<string, string>>;
   /** Values of the template's parameters. */
@@ -111,14 +112,14 @@ export class TemplateValues {
   }
 
   #reference(id: string): unknown {
-    const { region, account, parameters } = this.#place;
+    const { region, account, parameters, stackName = 'Stack' } = this.#place;
     const pseudo: Readonly<Record<string, unknown>> = {
       'AWS::Region': region,
       'AWS::AccountId': account,
       'AWS::Partition': 'aws',
       'AWS::URLSuffix': 'amazonaws.com',
-      'AWS::StackName': 'Stack',
-      'AWS::StackId': `arn:aws:cloudformation:${region}:${account}:stack/Stack/51af3dc0-da77-11e4-872e-1234567db123`,
+      'AWS::StackName': stackName,
+      'AWS::StackId': `arn:aws:cloudformation:${region}:${account}:stack/${stackName}/51af3dc0-da77-11e4-872e-1234567db123`,
       'AWS::NoValue': NO_VALUE,
     };
     if (id in pseudo) return pseudo[id];

@@ -1,0 +1,132 @@
+import {
+  CfnResource,
+  DefaultTokenResolver,
+  type ITokenResolver,
+  Reference,
+  Stack,
+  StringConcat,
+  Token,
+  Tokenization,
+} from 'aws-cdk-lib';
+import type { IConstruct } from 'constructs';
+
+/** Which length to assume for a text that only the deployment knows. */
+export type Bound = 'shortest' | 'longest';
+
+const ASSUMED = {
+  shortest: { region: 'us-east-1', partition: 'aws', random: 'X'.repeat(12), unknown: 'x' },
+  // No limit applies to an imported value. This one is longer than the ARN of a function or a key.
+  longest: {
+    region: 'ap-southeast-1',
+    partition: 'aws-us-gov',
+    random: 'X'.repeat(13),
+    unknown: 'x'.repeat(128),
+  },
+} as const;
+
+const ACCOUNT = '123456789012';
+const UUID = '12345678-1234-1234-1234-123456789012';
+const LONGEST_STACK_NAME = 128;
+
+/** The context key of a stack whose template users deploy under a name of their choice. */
+export const ANY_STACK_NAME = 'holdfast:anyStackName';
+
+/** For each type: the property that sets its name, the longest name, and the start of its ARN's resource. */
+const NAMING: Readonly<Record<string, readonly [property: string, longest: number, kind: string]>> = {
+  'AWS::DynamoDB::Table': ['tableName', 255, 'table/'],
+  'AWS::IAM::InstanceProfile': ['instanceProfileName', 128, 'instance-profile/'],
+  'AWS::Lambda::Function': ['functionName', 64, 'function:'],
+  'AWS::S3::Bucket': ['bucketName', 63, ''],
+  'AWS::SNS::Topic': ['topicName', 256, ''],
+  'AWS::SQS::Queue': ['queueName', 80, ''],
+  'AWS::SSM::Document': ['name', 128, 'document/'],
+};
+
+/** Replaces each token in a value with a text that is as long as the deployed one. It follows references into other stacks. */
+export function deployedValue(scope: IConstruct, value: unknown, bound: Bound): unknown {
+  const standard = new DefaultTokenResolver(new StringConcat());
+  const resolver: ITokenResolver = {
+    resolveString: (fragments, context) => standard.resolveString(fragments, context),
+    resolveList: (list, context) => standard.resolveList(list, context),
+    resolveToken: (token, context, after) =>
+      Reference.isReference(token)
+        ? referenced(token, bound)
+        : evaluated(standard.resolveToken(token, context, after), Stack.of(scope), bound),
+  };
+  return Tokenization.resolve(value, { scope, resolver, preparing: true });
+}
+
+function evaluated(value: unknown, stack: Stack, bound: Bound): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  const [name = '', argument] = Object.entries(value)[0] ?? [];
+  if (name === 'Ref') return pseudoParameter(argument, stack, bound);
+  if (!name.startsWith('Fn::')) return value;
+  const [first, second] = [argument].flat();
+  if (name === 'Fn::Join') return [second].flat().join(first);
+  if (name === 'Fn::Split') return String(second).split(first);
+  return (name === 'Fn::Select' ? [second].flat()[first] : undefined) ?? ASSUMED[bound].unknown;
+}
+
+function pseudoParameter(name: string, stack: Stack, bound: Bound): string {
+  const isAnywhere = Token.isUnresolved(stack.region);
+  const region = isAnywhere ? ASSUMED[bound].region : stack.region;
+  const partition = isAnywhere || /^(?:cn|us-gov)-/.test(region) ? ASSUMED[bound].partition : 'aws';
+  const values: Readonly<Record<string, string>> = {
+    'AWS::AccountId': ACCOUNT,
+    'AWS::Partition': partition,
+    'AWS::Region': region,
+    'AWS::StackId': `arn:${partition}:cloudformation:${region}:${ACCOUNT}:stack/${stackName(stack, bound)}/${UUID}`,
+    'AWS::StackName': stackName(stack, bound),
+    'AWS::URLSuffix': 'amazonaws.com',
+  };
+  return values[name] ?? ASSUMED[bound].unknown;
+}
+
+function stackName(stack: Stack, bound: Bound): string {
+  if (stack.nestedStackResource) return generatedName(stack.nestedStackResource, LONGEST_STACK_NAME, bound);
+  if (!Token.isUnresolved(stack.stackName) && !stack.node.tryGetContext(ANY_STACK_NAME))
+    return stack.stackName;
+  return 'x'.repeat(bound === 'longest' ? LONGEST_STACK_NAME : 1);
+}
+
+/**
+ * `<stack>-<logical ID>-<random>`, cut to the service's limit (cloudformation-cli-java-plugin, `IdentifierUtils`). A document's name
+ * omits a stack name with a reserved prefix (aws-cloudformation-resource-providers-ssm, `DocumentModelTranslator.generateName`).
+ */
+function generatedName(resource: CfnResource, longest: number, bound: Bound): string {
+  const stack = stackName(resource.stack, bound);
+  const isDocument = resource.cfnResourceType === 'AWS::SSM::Document';
+  const start = isDocument && /^(?:aws-|amazon|amzn)/i.test(stack) ? '' : `${stack}-`;
+  const { random } = ASSUMED[isDocument ? 'shortest' : bound];
+  return `${start}${resource.stack.resolve(resource.logicalId)}-${random}`.slice(0, longest);
+}
+
+function referenced({ target, displayName: attribute }: Reference, bound: Bound): string {
+  const stack = Stack.of(target);
+  const { unknown } = ASSUMED[bound];
+  if (!CfnResource.isCfnResource(target)) return pseudoParameter(attribute, stack, bound);
+  const type = target.cfnResourceType;
+  const property = (key: string) => String(deployedValue(target, Reflect.get(target, key), bound) ?? '');
+  const [partition, region] = ['AWS::Partition', 'AWS::Region'].map((it) =>
+    pseudoParameter(it, stack, bound),
+  );
+  const service = type.split('::')[1]?.toLowerCase();
+  const arn = (resource: string) =>
+    `arn:${partition}:${service}:${service === 'iam' ? '' : region}:${ACCOUNT}:${resource}`;
+  if (type === 'AWS::KMS::Key') return attribute === 'Arn' ? arn(`key/${UUID}`) : UUID;
+  if (type === 'AWS::Lambda::Alias' || type === 'AWS::Lambda::Version') {
+    const qualifier = property('name') || (bound === 'longest' ? '9999' : '1');
+    return attribute === 'Version'
+      ? qualifier
+      : arn(`function:${property('functionName').replace(/^.*:function:/, '')}:${qualifier}`);
+  }
+  const naming = NAMING[type];
+  if (naming === undefined) return unknown;
+  const [key, longest, kind] = naming;
+  const name = property(key) || generatedName(target, longest, bound);
+  if (attribute === 'Ref' && service === 'sqs')
+    return `https://sqs.${region}.amazonaws.com/${ACCOUNT}/${name}`;
+  return attribute.endsWith('Arn') || (attribute === 'Ref' && service === 'sns')
+    ? arn(`${kind}${name}`)
+    : name;
+}
