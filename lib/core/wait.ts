@@ -34,6 +34,7 @@ export const WAIT_REASONS = {
   'untried-image': {},
   'logical-id': {},
   'volume-full': {},
+  'volume-refused': {},
   'volume-cooldown': { polled: true },
   volume: { polled: true },
   unlisted: { polled: true },

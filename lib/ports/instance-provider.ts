@@ -158,7 +158,7 @@ export interface InstanceProvider {
    */
   spotPrices(types: readonly string[], now: Instant): Promise<readonly SpotPrice[]>;
   /** Instances of the account whose instance or system status check is impaired, or has insufficient data. */
-  impaired(): Promise<ReadonlySet<InstanceId>>;
+  impaired(): Promise<ImpairedInstances>;
   /** Renders a launch request. It is deterministic, and makes no API call. */
   render(launch: LaunchDescription): LaunchRequest;
   /**
@@ -207,4 +207,13 @@ export interface PinResolver {
   subnets(ids: readonly string[]): Promise<readonly Subnet[]>;
   /** Network interfaces by id; unknown ones are missing from the answer. */
   interfaces(ids: readonly string[]): Promise<readonly InterfaceDescription[]>;
+}
+
+/** A check has insufficient data, and neither has failed. */
+export const isUndecided = ({ instance, system }: StatusChecks): boolean =>
+  [instance, system].includes('insufficient-data') && ![instance, system].includes('impaired');
+
+export interface ImpairedInstances extends ReadonlySet<InstanceId> {
+  /** Those that are only listed because `isUndecided` holds. */
+  readonly undecided?: ReadonlySet<InstanceId>;
 }

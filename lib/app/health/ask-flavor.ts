@@ -12,6 +12,7 @@ import type { Runtime } from '../runtime.js';
 import { endingCertificates } from './ending-certificates.js';
 import { type NodeNotes, nodeNotes } from './node-notes.js';
 import { type Gaps, runProbe } from './run-probe.js';
+import { undecidedIn } from './undecided.js';
 
 export type Asking = Pick<Runtime, 'instances' | 'shell' | 'clock' | 'stack' | 'clusters' | 'plugins'>;
 
@@ -24,6 +25,7 @@ export interface FlavorAnswers {
   readonly answered: ReadonlySet<InstanceId>;
   readonly ending: readonly EndingCertificate[];
   readonly notes: NodeNotes;
+  readonly undecided?: readonly InstanceId[];
 }
 
 /** Runs one health check for many members. If a call fails, they are unknown with its error. */
@@ -62,6 +64,7 @@ export const askFlavor = async (
     answered: answeredBy(answer),
     ending: endingCertificates(answer),
     notes: nodeNotes(answer),
+    undecided: undecidedIn(answer),
   };
 };
 

@@ -39,6 +39,8 @@ export interface Asked {
   /** The cluster's own member list; absent when members form none, or none was founded yet. */
   readonly cluster?: ClusterView;
   readonly certificates: CertificateNews;
+  /** The tagged members without a verdict of EC2's status checks, if those are the only health check. The sweep compares these too. */
+  readonly undecided?: ReadonlySet<InstanceId>;
   /** The members that their flavor reports healthy, and that a target group did not register. */
   readonly unregistered?: ReadonlySet<InstanceId>;
   /** Absent when no member was checked. */
@@ -82,6 +84,7 @@ export const askMembers = async (
     reports: told,
     cluster,
     notes,
+    undecided: open = [],
     ...certificates
   } = await askFlavor(runtime, flavor, revision, asked, current);
   const own = new Set(running.map(({ id }) => id));
@@ -92,7 +95,9 @@ export const askMembers = async (
   }
   const flavors = withLeader(ofThem, running, cluster);
   const said = await holdForHook(runtime, revision, running, flavors, now);
-  const seen = { certificates, notes, ...(cluster === undefined ? {} : { cluster }) };
+  const tagged = new Set(running.flatMap(({ id, untagged }) => (untagged ? [] : id)));
+  const undecided = new Set(asksNodes(runtime, revision) ? [] : open.filter((id) => tagged.has(id)));
+  const seen = { certificates, notes, undecided, ...(cluster === undefined ? {} : { cluster }) };
   const arns = revision.targetGroups ?? [];
   const sights = await readTargetGroups(runtime.targetGroups, arns);
   // The sweep runs node checks too, so listing unknown members lets it notice when one becomes healthy.

@@ -1,8 +1,8 @@
-import type { InstanceId } from '../../core/base/ids.js';
 import { evacuationsNow } from '../../core/group/evacuation.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import type { LoadSeen } from '../../core/scaling/load-changed.js';
 import type { GroupSummary } from '../../ports/group-store.js';
+import type { ImpairedInstances } from '../../ports/instance-provider.js';
 import { SWEEP_MS } from '../../ports/outbox.js';
 import type { TargetGroupSights } from '../health/read-target-groups.js';
 import type { NodeAnswers } from './read-checks.js';
@@ -18,7 +18,7 @@ import { sweepTargets } from './sweep-targets.js';
 export interface Seen {
   readonly instances?: Reading<readonly InstanceDescription[]>;
   /** The impaired instances of the whole account. */
-  readonly status?: Reading<ReadonlySet<InstanceId>> | undefined;
+  readonly status?: Reading<ImpairedInstances> | undefined;
   readonly targets?: Reading<TargetGroupSights> | undefined;
   readonly nodes?: Reading<NodeAnswers> | undefined;
   readonly load?: LoadSeen | undefined;

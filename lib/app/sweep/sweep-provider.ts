@@ -1,9 +1,10 @@
-import type { GroupId, InstanceId } from '../../core/base/ids.js';
+import type { GroupId } from '../../core/base/ids.js';
 import { mapInFlight } from '../../core/base/in-flight.js';
 import type { NodeCheck } from '../../core/group/check-log.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import { GROUP_TAG, WARM_TAG } from '../../core/member/tags.js';
 import type { GroupSummary } from '../../ports/group-store.js';
+import type { ImpairedInstances } from '../../ports/instance-provider.js';
 import { pluginRuntime } from '../instance-plugins/runtime-for.js';
 import { groupProbe, partsOf } from './group-probe.js';
 import type { NodeAnswers } from './read-checks.js';
@@ -16,7 +17,7 @@ export interface ProviderSources {
   readonly listing: Promise<unknown>;
   readonly statusChecks: Promise<unknown> | undefined;
   instances(group: GroupSummary): Promise<Reading<readonly InstanceDescription[]>>;
-  status(group: GroupSummary): Promise<Reading<ReadonlySet<InstanceId>> | undefined>;
+  status(group: GroupSummary): Promise<Reading<ImpairedInstances> | undefined>;
   nodes(group: GroupSummary): Promise<Reading<NodeAnswers> | undefined>;
   nextCheck(group: GroupSummary): Promise<NodeCheck | undefined>;
 }

@@ -6,7 +6,12 @@ import {
 } from '@aws-sdk/client-ec2';
 import { type InstanceId, instanceId } from '../../core/base/ids.js';
 import { chunks } from '../../core/base/in-flight.js';
-import type { CheckStatus, StatusChecks } from '../../ports/instance-provider.js';
+import {
+  type CheckStatus,
+  type ImpairedInstances,
+  isUndecided,
+  type StatusChecks,
+} from '../../ports/instance-provider.js';
 import { ec2Error, ec2Meaning } from './ec2-errors.js';
 
 /** The DescribeInstanceStatus limit on IDs per call. A call with IDs cannot set a page size. */
@@ -25,10 +30,7 @@ export async function statusChecks(
   for (const some of chunks([...new Set(ids)], AT_ONCE)) {
     for (const status of await known(client, some)) {
       if (!status.InstanceId) continue;
-      found.set(instanceId(status.InstanceId), {
-        instance: check(status.InstanceStatus),
-        system: check(status.SystemStatus),
-      });
+      found.set(instanceId(status.InstanceId), checksOf(status));
     }
   }
   return found;
@@ -38,20 +40,26 @@ export async function statusChecks(
  * The account's instances that fail either check, or have no verdict on it. This takes two calls, because EC2 combines filters
  * with AND (EC2 API Reference, DescribeInstanceStatus, which lists `insufficient-data` for both filters).
  */
-export async function impaired(client: EC2Client): Promise<ReadonlySet<InstanceId>> {
-  const found = new Set<InstanceId>();
+export async function impaired(client: EC2Client): Promise<ImpairedInstances> {
+  const found = new Map<InstanceId, StatusChecks>();
   for (const name of ['instance-status.status', 'system-status.status']) {
     const filters = { Filters: [{ Name: name, Values: ['impaired', 'insufficient-data'] }] };
     try {
       for (const status of await statuses(client, filters, PAGE)) {
-        if (status.InstanceId) found.add(instanceId(status.InstanceId));
+        if (status.InstanceId) found.set(instanceId(status.InstanceId), checksOf(status));
       }
     } catch (error) {
       throw ec2Error(error);
     }
   }
-  return found;
+  const undecided = new Set([...found].flatMap(([id, checks]) => (isUndecided(checks) ? id : [])));
+  return Object.assign(new Set(found.keys()), { undecided });
 }
+
+const checksOf = (status: InstanceStatus): StatusChecks => ({
+  instance: check(status.InstanceStatus),
+  system: check(status.SystemStatus),
+});
 
 const known = async (client: EC2Client, ids: readonly InstanceId[]): Promise<readonly InstanceStatus[]> => {
   if (ids.length === 0) return [];

@@ -149,6 +149,8 @@ export interface SweepInstructions {
   readonly current?: CurrentMembers;
   /** Target groups that healthy members are registered with. The sweep checks their target health. */
   readonly targetGroups?: readonly string[];
+  /** The `undecidedDigest` of the members without a verdict of EC2's status checks. */
+  readonly undecided?: string;
   /** Volumes attached to members. The sweep checks that they still are. */
   readonly volumes?: readonly VolumeId[];
 }

@@ -18,6 +18,8 @@ export interface Observation {
   readonly members: readonly InstanceRecord[];
   /** Instances that carry our tags without being members: reported, not counted, never touched. */
   readonly foreign: readonly InstanceId[];
+  /** Members without a verdict of EC2's status checks. The sweep wakes the group when that changes. */
+  readonly undecided?: ReadonlySet<InstanceId>;
   /** Instances of a plugin that share a member's identity; absent for EC2. */
   readonly duplicates?: Duplicates;
   /** The last revision that converged, if it differs from the declared one. */

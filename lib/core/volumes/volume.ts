@@ -45,7 +45,12 @@ export interface VolumeRecord {
   /** In a cluster with a leader: it was created from the group's snapshot, so its first instance founds a new cluster. */
   readonly restored?: true;
   /** EC2 accepts no further modification before this time, for this reason. */
-  readonly unchangedUntil?: { readonly at: Instant; readonly reason: string };
+  readonly unchangedUntil?: {
+    readonly at: Instant;
+    readonly reason: string;
+    /** The revision whose change EC2 has refused. Another revision is tried at once. */
+    readonly refused?: number;
+  };
 }
 
 /** An order to create a volume. Its id is the client token, and a tag of the volume. */

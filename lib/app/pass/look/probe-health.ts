@@ -18,6 +18,7 @@ export interface Probed {
   readonly changed: readonly InstanceRecord[];
   /** The impaired members, which the sweep compares with the reports of EC2 and the target groups; see `Asked`. */
   readonly impaired: readonly InstanceId[];
+  readonly undecided: ReadonlySet<InstanceId>;
   readonly events: readonly GroupEvent[];
   readonly cluster: ClusterView | undefined;
   readonly certificates: CertificateNews;
@@ -37,7 +38,7 @@ export const probeHealth = async (
   { reported, orders, status }: GroupRecord,
 ): Promise<Probed> => {
   const { clock } = runtime;
-  const { reports, impaired, cluster, certificates, notes, unregistered } = await askMembers(
+  const { reports, impaired, undecided, cluster, certificates, notes, unregistered } = await askMembers(
     runtime,
     revision,
     records,
@@ -64,6 +65,7 @@ export const probeHealth = async (
     certificates,
     notes,
     unregistered,
+    undecided: undecided ?? new Set(),
     events: [
       ...healthEvents(revision, records, changed, now),
       ...unknownEvents(revision.spec.id, records, changed, terminatingInstances(orders), now),
