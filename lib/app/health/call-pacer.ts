@@ -42,18 +42,15 @@ export const callPacer = (
       next();
     }
   };
-  const awaitPause = async (): Promise<void> => {
-    if (clock.now() >= until || resumeAt > retryUntil || pauses > MOST_PAUSES)
-      throw throttle ?? new ThrottledError('earlier calls used up the time');
-    if (clock.now() < resumeAt) await clock.sleep(resumeAt - clock.now());
-  };
+  const isOver = (): boolean => clock.now() >= until || resumeAt > retryUntil || pauses > MOST_PAUSES;
   return async (call) => {
     let turn = new Promise<void>((resolve) => arrivals.push(resolve));
     admit();
     for (;;) {
       await turn;
       try {
-        await awaitPause();
+        if (isOver()) throw throttle ?? new ThrottledError('earlier calls used up the time');
+        if (clock.now() < resumeAt) await clock.sleep(resumeAt - clock.now());
         const sentAfter = resumeAt;
         try {
           const result = await call();
