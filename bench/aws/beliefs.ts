@@ -1,4 +1,5 @@
 import { bucketEventSchema, instanceEventSchema } from '../../lib/config/requests/lambda-events.js';
+import { CHECK_BURST_BELIEF } from './check-burst.js';
 import { DRY_RUN_BELIEFS } from './dry-runs.js';
 import type { Belief } from './judge.js';
 import { LARGE_READ_BELIEFS } from './large-reads.js';
@@ -209,6 +210,7 @@ export const BELIEFS: readonly Belief[] = [
     expected: { is: 'none' },
     seen: (trail) => alarmed(trail, (name) => !name.includes('SweepMissing')),
   },
+  CHECK_BURST_BELIEF,
   ...DRY_RUN_BELIEFS,
   ...LARGE_READ_BELIEFS,
   {

@@ -24,6 +24,7 @@ export const clientsOf = ({ AWS_ENDPOINT_URL }: NodeJS.ProcessEnv) => ({
   elb: new ElasticLoadBalancingV2Client(PATIENCE),
   sqs: new SQSClient(PATIENCE),
   ssm: new SSMClient(PATIENCE),
+  ssmWithoutRetries: new SSMClient({ ...PATIENCE, maxAttempts: 1 }),
 });
 
 /** What a service called an error, such as `AccessDeniedException`. */

@@ -9,8 +9,8 @@ const INSTANCE_HOUR = 0.0104 + 0.005 + (8 * 0.08) / 730;
 
 const COSTS: readonly Cost[] = [
   { what: 'three instances for an hour', usd: 3 * INSTANCE_HOUR },
-  // 21 alarms at $0.10 and three metrics at $0.30 a month, charged by the hour.
-  { what: 'alarms and metrics', usd: (2 * 3) / 730 },
+  // 22 alarms at $0.10 and three metrics at $0.30 a month, charged by the hour.
+  { what: 'alarms and metrics', usd: (2 * 3.1) / 730 },
   { what: 'calls of functions, queues and the table', usd: 0.02 },
 ];
 

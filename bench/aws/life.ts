@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
+import { askCheckBurst } from './check-burst.js';
 import { type Made, webDocument } from './documents.js';
 import type { Plane } from './plane.js';
 import { type Asked, askOfEnded, askOfInstances, askOfMachines } from './questions.js';
@@ -78,6 +79,7 @@ export async function play(life: Life): Promise<void> {
     await whole(life);
   });
   await askOfInstances(life, await membersOf(plane, GROUP));
+  await askCheckBurst(life, await membersOf(plane, GROUP));
   await step(life, 'replace', "an instance is terminated behind Holdfast's back", () =>
     loseOne(life, GROUP, (victim) => askOfEnded(life, victim)),
   );

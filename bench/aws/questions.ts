@@ -104,7 +104,10 @@ async function secondsUntilExpiry({ clients: { ssm }, stack }: Asked, instances:
 }
 
 /** Waits up to a minute for the agent of one of these instances to register. */
-async function onlineNode(ssm: Clients['ssm'], instances: readonly string[]): Promise<string | undefined> {
+export async function onlineNode(
+  ssm: Clients['ssm'],
+  instances: readonly string[],
+): Promise<string | undefined> {
   const Filters = [{ Key: 'InstanceIds', Values: [...instances] }];
   for (let tries = 0; tries < 30; tries += 1) {
     const { InstanceInformationList = [] } = await ssm.send(
