@@ -15,6 +15,7 @@ import type { LocalCloud } from '../lib/local/local-cloud.js';
 import type { FlavorRegistry } from '../lib/ports/flavor.js';
 import type { GroupStore } from '../lib/ports/group-store.js';
 import { type RateProps, templateEnvironment } from './environment.js';
+import { tapClient } from './tap-client.js';
 
 const TASKS: Readonly<
   Record<FunctionName, (runtime: Runtime) => (input: unknown, context: LambdaContext) => Promise<unknown>>
@@ -31,6 +32,8 @@ const TASKS: Readonly<
 /** What the functions leave behind besides their calls. */
 export interface Traces {
   logLines: number;
+  /** The virtual time that sweeps have taken. */
+  sweepMs: number;
   /** Lines in the Embedded Metric Format. */
   readonly metricLines: string[];
   readonly runs: Map<FunctionName, number>;
@@ -39,6 +42,7 @@ export interface Traces {
 interface Deployment {
   /** A function starts anew when these change. */
   readonly rates: () => RateProps;
+  readonly callMs: number | undefined;
   readonly flavors: FlavorRegistry | undefined;
   readonly storeOf: ((name: FunctionName) => GroupStore) | undefined;
 }
@@ -48,10 +52,17 @@ export const deploy = (
   cloud: LocalCloud,
   stack: string,
   traces: Traces,
-  { rates, flavors, storeOf }: Deployment,
+  { rates, flavors, storeOf, callMs }: Deployment,
 ): Promise<Deployed> => {
   const line = () => {
     traces.logLines += 1;
+  };
+  const clientsOf = (principal: string) => {
+    const clients = cloud.clients(principal);
+    if (callMs !== undefined)
+      for (const client of [clients.ssm, clients.elb])
+        tapClient(client, (_, next) => cloud.clock.sleep(callMs).then(next));
+    return clients;
   };
   return deployLocal(cloud, stack, (name, principal, environment) => {
     const runtimeWith = (props: RateProps) =>
@@ -59,7 +70,7 @@ export const deploy = (
         { ...environment, ...templateEnvironment(name, props) },
         {
           ...(storeOf === undefined ? {} : { store: storeOf(name) }),
-          clients: cloud.clients(principal),
+          clients: clientsOf(principal),
           clock: cloud.clock,
           random: cloud.random,
           log: { info: line, warn: line, error: line },
@@ -72,10 +83,13 @@ export const deploy = (
       );
     const start = (props: RateProps) => ({ props, task: TASKS[name](runtimeWith(props)) });
     let running = start(rates());
-    return (input, context) => {
+    return async (input, context) => {
       traces.runs.set(name, (traces.runs.get(name) ?? 0) + 1);
       if (running.props !== rates()) running = start(rates());
-      return running.task(input, context);
+      const startedAt = cloud.clock.now();
+      const result = await running.task(input, context);
+      if (name === 'sweep') traces.sweepMs += cloud.clock.now() - startedAt;
+      return result;
     };
   });
 };

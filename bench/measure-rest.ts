@@ -85,7 +85,7 @@ export const measureRest: Measurement = {
   },
 };
 
-const costText = ({ what, usd }: Cost): string => `${what} ${usd.toFixed(2)}`;
+export const costText = ({ what, usd }: Cost): string => `${what} ${usd.toFixed(2)}`;
 
 const measure = async (groups: number, template: TemplateAtRest) => {
   const plane = await startPlane();
@@ -95,33 +95,32 @@ const measure = async (groups: number, template: TemplateAtRest) => {
     await plane.converge();
     await plane.clock.advance(5 * 60_000);
     await plane.toMinute(5_000);
-    return await restOf(plane, groups, template);
+    const measured = await restOf(plane, groups, SIZE, template);
+    const { passes, logged, checks } = measured;
+    if (passes !== 0 || logged > 0 || checks.named.includes('DescribeInstance'))
+      throw new Error(`not at rest: ${passes} passes, ${logged} lines logged; ${checks.named}`);
+    return measured;
   } finally {
     await plane.stop();
   }
 };
 
-const restOf = async (plane: Plane, groups: number, template: TemplateAtRest) => {
+/** Measures an hour, and returns the use of one minute. */
+export const restOf = async (plane: Plane, groups: number, size: number, template: TemplateAtRest) => {
   const counted = countCalls(plane.cloud.callLog);
   const { traces } = plane;
   const runs = () => [...traces.runs.values()].reduce((sum, count) => sum + count, 0);
-  const before = { runs: runs(), logLines: traces.logLines, metricLines: traces.metricLines.length };
+  const before = { ...traces, runs: runs(), metricLines: traces.metricLines.length };
   const cpuMs = (await cpuOf(() => plane.clock.advance(MINUTES * 60_000))) / MINUTES;
   const calls = counted();
   const a = (total: number) => total / MINUTES;
   const byOthers = (principal: string) => principal !== plane.principal('sweep');
   const bySweep = (principal: string) => !byOthers(principal);
-  const others = runs() - before.runs - MINUTES;
-  if (others !== groups || calls.named('EC2', byOthers).includes('DescribeInstance'))
-    throw new Error(
-      `not at rest: ${others} invocations for ${groups} launch checks; ${calls.named('EC2', byOthers)}`,
-    );
-  const logged = traces.logLines - before.logLines;
-  if (logged > 0) throw new Error(`not at rest: ${logged} lines logged`);
+  const sweepSeconds = a(traces.sweepMs - before.sweepMs) / 1000;
   const lines = traces.metricLines.slice(before.metricLines);
   const invocations = a(runs() - before.runs);
   const memory = FUNCTION_SHAPES.sweep.memoryMegabytes;
-  const cpuSeconds = (cpuMs + groups * SIZE * PARSE_MS_PER_INSTANCE) / 1000;
+  const cpuSeconds = (cpuMs + groups * size * PARSE_MS_PER_INSTANCE) / 1000;
   const waitSeconds = (by: typeof bySweep) =>
     (a(calls.total('EC2', by)) * EC2_CALL_MS + a(calls.total('DynamoDB', by)) * DYNAMO_CALL_MS) / 1000;
   const ec2Of = (by: typeof bySweep) => ({
@@ -132,7 +131,7 @@ const restOf = async (plane: Plane, groups: number, template: TemplateAtRest) =>
   const rest: Rest = {
     invocations,
     gbSeconds:
-      (waitSeconds(bySweep) + (cpuSeconds * MEGABYTES_OF_A_CPU) / memory) * (memory / 1024) +
+      (sweepSeconds + waitSeconds(bySweep) + (cpuSeconds * MEGABYTES_OF_A_CPU) / memory) * (memory / 1024) +
       waitSeconds(byOthers) * (FUNCTION_SHAPES.reconcile.memoryMegabytes / 1024),
     readUnits: Math.max(a(units.read), a(calls.total('DynamoDB')) * LEAST_READ_UNITS),
     writeUnits: a(units.write),
@@ -146,6 +145,10 @@ const restOf = async (plane: Plane, groups: number, template: TemplateAtRest) =>
   return {
     rest,
     cpuMs,
+    sweepSeconds,
+    /** Invocations in the hour beside sweeps and launch checks. */
+    passes: runs() - before.runs - MINUTES - groups,
+    logged: traces.logLines - before.logLines,
     ec2: ec2Of(bySweep),
     checks: ec2Of(byOthers),
   };

@@ -49,6 +49,8 @@ export interface PlaneOptions {
   /** In the place of our own. */
   readonly flavors?: FlavorRegistry;
   readonly timing?: LocalCloudOptions['timing'];
+  /** The virtual time that a call to Systems Manager or to a load balancer takes. */
+  readonly callMs?: number;
   /** A full minute. */
   readonly startsAt?: number;
 }
@@ -57,6 +59,7 @@ export const startPlane = async ({
   storeOf,
   flavors,
   timing,
+  callMs,
   startsAt = START,
 }: PlaneOptions = {}): Promise<Plane> => {
   // Calls over HTTP of a thousand lambdas at one instant of virtual time may take long on a busy machine.
@@ -80,12 +83,13 @@ export const startPlane = async ({
       throw new Error(`in ${where}`, { cause: error });
     },
   });
-  const traces: Traces = { logLines: 0, metricLines: [], runs: new Map() };
+  const traces: Traces = { logLines: 0, metricLines: [], runs: new Map(), sweepMs: 0 };
   let rates: RateProps = {};
   const deployed = await deploy(cloud, STACK, traces, {
     rates: () => rates,
     flavors,
     storeOf,
+    callMs,
   });
   const call: Plane['call'] = async (method, params) => {
     const request = { jsonrpc: '2.0', id: 1, method, params };
