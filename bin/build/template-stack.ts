@@ -115,10 +115,6 @@ export class TemplateStack extends Stack {
       value: plane.hooksAlias,
       description: 'Holdfast: the group API, to complete hooks',
     });
-    new CfnOutput(this, 'AlarmTopic', {
-      value: plane.topic.topicArn,
-      description: 'Holdfast: the topic that receives alarms',
-    });
   }
 
   #boundaryArn(): string {

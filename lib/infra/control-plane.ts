@@ -207,6 +207,7 @@ export class ControlPlane extends Construct {
     if (props.signers?.emergencyRole) this.#api.grantEmergency(props.signers.emergencyRole);
     this.#teams = new Teams(committing, this.nodeRole, Object.keys(props.instancePlugins ?? {}));
     this.#outputs.ofControlPlane(this.#api, config.bucket, this.stackTag);
+    this.#outputs.ofTopic(this.topic.topicArn);
     this.node.addValidation({ validate: () => sizeMistakes(this) });
   }
 

@@ -2,6 +2,7 @@ import { CfnOutput, Lazy, Stack } from 'aws-cdk-lib';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import type { Construct } from 'constructs';
 import { API_ALIASES } from '../core/deployment.js';
+import { beforeSynth } from './before-synth.js';
 import type { GroupApi } from './functions/group-api.js';
 
 /** The outputs that `holdfast --stack NAME` reads. Their names follow a prefix, which is empty in `HoldfastStack`. */
@@ -12,6 +13,7 @@ export const OUTPUTS = {
   destroy: 'GroupApiDestroyAlias',
   bucket: 'ConfigBucket',
   name: 'StackTag',
+  topic: 'AlarmTopic',
   teams: 'GroupApiTeams',
 } as const;
 
@@ -40,6 +42,24 @@ export class Outputs {
     this.#add(OUTPUTS.name, stackTag, 'Holdfast: value of the tag holdfast.stack');
   }
 
+  /** Adds the output for the alarm topic, unless the app has one of that name: before 0.6.0 it had to declare its own. */
+  ofTopic(arn: string): void {
+    const own = this.#add(OUTPUTS.topic, arn, 'Holdfast: subscribe to this topic to receive alarms');
+    const { stack } = own;
+    beforeSynth(this.#scope, 'UniqueOutput', () => {
+      const isTaken = stack.node
+        .findAll()
+        .some(
+          (it) =>
+            it instanceof CfnOutput &&
+            it !== own &&
+            it.stack === stack &&
+            stack.resolve(it.logicalId) === stack.resolve(own.logicalId),
+        );
+      if (isTaken) this.#scope.node.tryRemoveChild(own.node.id);
+    });
+  }
+
   /** Adds the output that lists the teams, from which the CLI derives their aliases. */
   ofTeams(names: () => readonly string[]): void {
     if (this.#scope.node.tryFindChild(idOf(OUTPUTS.teams)) !== undefined) return;
@@ -47,9 +67,10 @@ export class Outputs {
     this.#add(OUTPUTS.teams, value, 'Holdfast: teams, which commit through their own aliases');
   }
 
-  #add(name: string, value: string, description: string): void {
+  #add(name: string, value: string, description: string): CfnOutput {
     const made = new CfnOutput(this.#scope, idOf(name), { value, description });
     made.overrideLogicalId(`${this.#prefix}${name}`);
+    return made;
   }
 }
 

@@ -44,6 +44,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       '@aws-sdk/client-kms',
       '@aws-sdk/client-lambda',
       '@aws-sdk/client-service-quotas',
+      '@aws-sdk/client-sns',
       '@aws-sdk/client-ssm',
       'commander',
       'diff',

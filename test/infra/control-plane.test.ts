@@ -262,6 +262,7 @@ describe('names', () => {
 
   it('of outputs are those that the CLI reads', () => {
     expect(Object.keys(synthesized().template.Outputs ?? {}).sort()).toEqual([
+      'AlarmTopic',
       'ConfigBucket',
       'GroupApiCommitAlias',
       'GroupApiDestroyAlias',

@@ -44,6 +44,7 @@ describeOnMoto('the template, in an account without the CDK', (step, server) => 
     );
     const well = await doctor({ IamInstanceProfile: { Arn: own } });
     expect(well('stack')).toEqual(['ok stack Plain: is CREATE_COMPLETE; groups: 1']);
+    expect(well('alarms').join()).toMatch(/^warning .*no confirmed subscription.* arn:aws:sns:/);
     expect(well('bootstrap')).toEqual([]);
     // The two that run are the group's own, and its rolling update adds a third.
     expect(well('vcpus').join()).toMatch(/^warning .*the quota is 5; the groups need 4, and up to 6/);

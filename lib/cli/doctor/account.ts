@@ -8,6 +8,7 @@ import {
   GetServiceQuotaCommand,
   ServiceQuotasClient,
 } from '@aws-sdk/client-service-quotas';
+import { SNSClient } from '@aws-sdk/client-sns';
 import { SSMClient } from '@aws-sdk/client-ssm';
 import { absentOn, InconclusiveError } from './finding.js';
 
@@ -33,6 +34,7 @@ export async function accountClients(where: { readonly profile?: string; readonl
     kms: new KMSClient(config),
     lambda: new LambdaClient(config),
     quotas: new ServiceQuotasClient(config),
+    sns: new SNSClient(config),
     ssm: new SSMClient(config),
   };
 }

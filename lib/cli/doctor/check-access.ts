@@ -155,7 +155,7 @@ async function judgeKey(account: Account, named: string, plane: Plane | undefine
   const context = { 'kms:ViaService': viaService, 'kms:GrantIsForAWSResource': true };
   return (await deniedActions(account, role, KEY_ACTIONS, key, context)).length > 0
     ? failed(
-        `the control plane may not use the key, so EC2 would terminate each new instance; add ${key} to volumeKeys and deploy (in a checkout: npx cdk deploy -c volumeKeys=${key})`,
+        `the control plane may not use the key, so EC2 would terminate each new instance; add ${key} to volumeKeys and deploy. In a checkout, repeat your last "npx cdk deploy" with all its -c options, and append the key to the list after -c volumeKeys=`,
       )
     : ok('the key is enabled, and the control plane may use it');
 }

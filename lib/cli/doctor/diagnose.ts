@@ -8,6 +8,7 @@ import { type Account, type AccountClients, accountOn } from './account.js';
 import { checkNodeRoles, checkVolumeKeys } from './check-access.js';
 import { checkBootstrap, checkDocuments, checkLambda, checkServiceRoles } from './check-account.js';
 import { checkNetwork } from './check-network.js';
+import { checkTopic } from './check-topic.js';
 import { checkVcpus } from './check-vcpus.js';
 import { type Finding, failed, notChecked, verdictOnError } from './finding.js';
 import { type Plane, readStack } from './read-stack.js';
@@ -52,6 +53,7 @@ export async function diagnose(
     );
   const findings = await Promise.all([
     finding ?? [],
+    plane === undefined ? [] : checkTopic(account, plane),
     bootstrap === false || plane?.usesCdk === false ? [] : checkBootstrap(account, bootstrap.qualifier),
     checkVcpus(account, all, plane?.stackTag).then(partly),
     checkLambda(account, all.length).then((it) => partly([it])),

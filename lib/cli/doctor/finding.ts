@@ -3,6 +3,7 @@ export type Status = 'ok' | 'warning' | 'failed' | 'not checked';
 
 export type CheckName =
   | 'stack'
+  | 'alarms'
   | 'bootstrap'
   | 'vcpus'
   | 'lambda'

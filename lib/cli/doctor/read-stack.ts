@@ -11,6 +11,8 @@ export interface Plane {
   readonly usesCdk: boolean;
   /** The ARN of the role that launches instances. @throws where the control plane only observes. */
   launcher(): Promise<string>;
+  /** The ARN of the topic that receives alarms. */
+  topic(): Promise<string>;
 }
 
 /** A failed first deployment leaves a stack that can only be deleted. */
@@ -41,19 +43,26 @@ export async function readStack(
   if (Outputs.length === 0 && status.endsWith('IN_PROGRESS'))
     return { verdict: warning(`is ${status}; run the doctor again when that has finished`) };
   const { name } = apiFunction(Outputs, choice);
-  const tagKey = Outputs.find(({ OutputValue }) => OutputValue === name)?.OutputKey?.replace(
-    'GroupApiFunction',
-    'StackTag',
-  );
+  const functionKey = Outputs.find(({ OutputValue }) => OutputValue === name)?.OutputKey;
+  const output = (key: string) =>
+    Outputs.find(({ OutputKey }) => OutputKey === functionKey?.replace('GroupApiFunction', key))?.OutputValue;
   const configuration = (FunctionName: string | undefined) =>
     lambda.send(new GetFunctionConfigurationCommand({ FunctionName }));
+  const environment = () =>
+    once('environment', async () => {
+      const variables = (await configuration(name)).Environment?.Variables;
+      if (variables === undefined) throw new Error(`the environment of function ${name} cannot be read`);
+      return variables;
+    });
+  const topic = output('AlarmTopic');
   const plane: Plane = {
-    stackTag: Outputs.find(({ OutputKey }) => OutputKey === tagKey)?.OutputValue,
+    stackTag: output('StackTag'),
+    // A stack from before 0.6.0 may lack the output.
+    topic: async () => (topic?.startsWith('arn:') ? topic : ((await environment())[ENVIRONMENT.topic] ?? '')),
     usesCdk: Parameters.some(({ ParameterKey }) => ParameterKey === 'BootstrapVersion'),
     launcher: () =>
       once('launcher', async () => {
-        const variables = (await configuration(name)).Environment?.Variables;
-        if (variables === undefined) throw new Error(`the environment of function ${name} cannot be read`);
+        const variables = await environment();
         if (variables[ENVIRONMENT.observeOnly] !== undefined)
           throw new Error('the control plane only observes, and launches nothing');
         return (await configuration(variables[ENVIRONMENT.reconcile])).Role ?? '';

@@ -5,6 +5,7 @@ import { GetInstanceProfileCommand, SimulatePrincipalPolicyCommand } from '@aws-
 import { DescribeKeyCommand, GetKeyPolicyCommand } from '@aws-sdk/client-kms';
 import { GetAccountSettingsCommand, GetFunctionConfigurationCommand } from '@aws-sdk/client-lambda';
 import { GetServiceQuotaCommand } from '@aws-sdk/client-service-quotas';
+import { ListSubscriptionsByTopicCommand } from '@aws-sdk/client-sns';
 import { GetParameterCommand, GetServiceSettingCommand, ListDocumentsCommand } from '@aws-sdk/client-ssm';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -27,7 +28,8 @@ const ssm = mockClient(clients.ssm);
 const lambda = mockClient(clients.lambda);
 const quotas = mockClient(clients.quotas);
 const stacks = mockClient(clients.cloudFormation);
-const mocks = [ec2, iam, kms, ssm, lambda, quotas, stacks];
+const sns = mockClient(clients.sns);
+const mocks = [sns, ec2, iam, kms, ssm, lambda, quotas, stacks];
 
 const denied = Object.assign(new Error('not authorized'), { name: 'AccessDeniedException' });
 const LAUNCHER = 'arn:aws:iam::123456789012:role/reconcile';
@@ -78,6 +80,11 @@ const stackIs = (StackStatus: 'CREATE_COMPLETE' | 'ROLLBACK_COMPLETE' | 'UPDATE_
     ],
   });
 
+const subscriptions = (...arns: readonly string[]) =>
+  sns
+    .on(ListSubscriptionsByTopicCommand)
+    .resolves({ Subscriptions: arns.map((SubscriptionArn) => ({ SubscriptionArn })) });
+
 /** An account in which all is well. */
 beforeEach(() => {
   for (const mock of mocks) mock.reset();
@@ -87,8 +94,11 @@ beforeEach(() => {
   ssm.on(ListDocumentsCommand).resolves({ DocumentIdentifiers: [] });
   quotas.on(GetServiceQuotaCommand, { ServiceCode: 'ssm' }).resolves({ Quota: { Value: 500 } });
   quota(100);
+  subscriptions('PendingConfirmation', 'arn:topic:1');
   lambda.on(GetAccountSettingsCommand).resolves({ AccountLimit: { UnreservedConcurrentExecutions: 1000 } });
-  lambda.on(GetFunctionConfigurationCommand).resolves({ Role: LAUNCHER, Environment: { Variables: {} } });
+  lambda
+    .on(GetFunctionConfigurationCommand)
+    .resolves({ Role: LAUNCHER, Environment: { Variables: { HOLDFAST_TOPIC_ARN: 'arn:topic' } } });
   ec2.on(EC2.DescribeInstancesCommand).resolves({});
   ec2
     .on(EC2.DescribeInstanceTypesCommand)
@@ -159,7 +169,7 @@ const lines = async (check: CheckName, input: Partial<DoctorInput> = { stack }) 
 
 it('passes every check in a correctly configured account', async () => {
   const found = await findings({ stack });
-  expect(new Set(found.map(({ check }) => check)).size).toBe(9);
+  expect(new Set(found.map(({ check }) => check)).size).toBe(10);
   expect(found.filter(({ status }) => status !== 'ok')).toEqual([]);
 });
 
@@ -184,6 +194,17 @@ it("reports no quota as ok while the stack's groups are unknown", async () => {
   const unread = { stack: { stack: 'Shop', groups: () => Promise.reject(denied) } };
   expect(await lines('vcpus', unread)).toMatch(/^not checked .*the groups of the stack are not known/);
   expect(await lines('stack', unread)).toMatch(/^not checked .*its groups could not be read/);
+});
+
+it.each([
+  [[], 'Subscribe'],
+  [['Deleted'], 'Subscribe'],
+  [['PendingConfirmation'], 'Open the link'],
+])('warns of an alarm topic with the subscriptions %j', async (arns, step) => {
+  subscriptions(...arns);
+  expect(await lines('alarms')).toMatch(
+    new RegExp(`^warning .*reach nobody. ${step}.*--topic-arn arn:topic `),
+  );
 });
 
 describe('vCPUs', () => {
