@@ -10,6 +10,7 @@ import {
 } from '@aws-sdk/client-service-quotas';
 import { SNSClient } from '@aws-sdk/client-sns';
 import { SSMClient } from '@aws-sdk/client-ssm';
+import { viaProxy } from '../target/proxy.js';
 import { absentOn, InconclusiveError } from './finding.js';
 
 export type AccountClients = Awaited<ReturnType<typeof accountClients>>;
@@ -21,11 +22,15 @@ export interface Account extends AccountClients {
 
 /** The clients of one account and region. @throws when there is no region, or there are no credentials. */
 export async function accountClients(where: { readonly profile?: string; readonly region?: string }) {
-  const requestHandler = { connectionTimeout: 5_000, requestTimeout: 30_000, throwOnRequestTimeout: true };
-  const ec2 = new EC2Client({ ...where, requestHandler });
+  const connection = viaProxy({
+    connectionTimeout: 5_000,
+    requestTimeout: 30_000,
+    throwOnRequestTimeout: true,
+  });
+  const ec2 = new EC2Client({ ...where, ...connection });
   const region = await ec2.config.region();
   // The credentials are resolved once, because a profile may run a program to get them.
-  const config = { ...where, requestHandler, credentials: await ec2.config.credentials() };
+  const config = { ...where, ...connection, credentials: await ec2.config.credentials() };
   return {
     region,
     ec2,

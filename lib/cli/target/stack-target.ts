@@ -19,11 +19,13 @@ export interface StackClients {
 
 /** Loaded only here: the SDK is slow to load, and most commands go to the local cloud. */
 export async function stackClients(choice: StackChoice): Promise<StackClients> {
-  const [{ CloudFormationClient }, { LambdaClient }] = await Promise.all([
+  const [{ CloudFormationClient }, { LambdaClient }, { viaProxy }] = await Promise.all([
     import('@aws-sdk/client-cloudformation'),
     import('@aws-sdk/client-lambda'),
+    import('./proxy.js'),
   ]);
   const config = {
+    ...viaProxy(),
     ...(choice.profile === undefined ? {} : { profile: choice.profile }),
     ...(choice.region === undefined ? {} : { region: choice.region }),
   };
