@@ -9,6 +9,7 @@ import { scenario } from '../support/scenario.js';
 import { spreadCattle } from '../support/scenario-specs.js';
 import type { World } from '../support/world.js';
 import { CLUSTER_STORIES, PARTITION } from './cluster-stories.js';
+import { DATA_STORIES } from './data-stories.js';
 import { FREEZE, GROUP_STORIES } from './group-stories.js';
 import { LAUNCH_STORIES } from './launch-stories.js';
 import { LEADER_STORIES } from './leader-stories.js';
@@ -21,6 +22,7 @@ const STORIES = Object.entries({
   ...MEMBER_STORIES,
   ...CLUSTER_STORIES,
   ...LEADER_STORIES,
+  ...DATA_STORIES,
   ...GROUP_STORIES,
 }).flatMap(([cause, stories]) =>
   [stories]

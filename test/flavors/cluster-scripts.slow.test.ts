@@ -37,7 +37,10 @@ const aSite = (hasVolumes: boolean) => {
   mkdirSync(STORE);
   writeFileSync(`${site}/node.sh`, STAND_INS);
   let launched = 0;
-  const launch = (ADDRESS: string, { waiting = 'exit', exitCode = 0, restored = '' } = {}) => {
+  const launch = (
+    ADDRESS: string,
+    { waiting = 'exit', exitCode = 0, isStale = false, restored = '' } = {},
+  ) => {
     const id = instanceId(`i-${++launched}`);
     const [root, DataDir] = [`${site}/${id}`, `${site}/${ADDRESS}`];
     for (const folder of ['run', 'var/log', 'var/lib/holdfast'])
@@ -68,9 +71,9 @@ const aSite = (hasVolumes: boolean) => {
         .judge(COMMANDS, context, [{ id, privateIp: ADDRESS }], { kind: 'output', byInstance })
         .get(id);
     };
-    const Init = `printf $HOLDFAST_FOUNDS >founds; echo $HOLDFAST_STACK $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; exit ${exitCode}`;
+    const Init = `printf $HOLDFAST_FOUNDS >founds; printf $HOLDFAST_STALE >stale; echo $HOLDFAST_STACK $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; exit ${exitCode}`;
     const restoredVolume = restored === '' ? undefined : volumeId(restored);
-    bash(cluster.prepare({ ...COMMANDS, Init, DataDir }, { ...context, restoredVolume }).init);
+    bash(cluster.prepare({ ...COMMANDS, Init, DataDir }, { ...context, restoredVolume, isStale }).init);
     const read = (file: string) =>
       existsSync(`${root}/${file}`) ? readFileSync(`${root}/${file}`, 'utf8') : undefined;
     return { id, run, check, read, DataDir, founds: read('founds') ?? 'waits' };
@@ -166,6 +169,58 @@ describe('the boot script of the flavor cluster', () => {
       expect(files.sort()).toEqual([expect.stringMatching(`^.holdfast-old-\\w+/${second.id}$`), id]);
     },
   );
+});
+
+describe('a member with old data', () => {
+  const released = (word: string) => ({ isStale: true, waiting: `echo ${word} >"$Released"; WAITING=exit` });
+  const probe = cluster.probe(COMMANDS, context, []);
+  const look = probe.kind === 'each' ? probe : undefined;
+
+  it('is held if it is stale, even when admitted, and names no cluster after a destroy', () => {
+    const { launch, destroy } = aSite(true);
+    const [first] = [launch(A), launch(B)];
+    const held = launch(B, { ...ADMITTED, isStale: true });
+    expect(held.run(look).stderr).toContain('holdfast: held\nholdfast: data stale\n');
+    held.run(cluster.admit?.(COMMANDS, context, 'stale'));
+    expect([held.founds, held.read('run/holdfast-cluster.released')]).toEqual(['waits', 'stale\n']);
+    first.run(cluster.recover?.({ ...COMMANDS, Recover: 'true' }, context, first));
+    destroy();
+    expect([launch(B, { isStale: true }).founds, launch(A).founds]).toEqual(['waits', '0']);
+  });
+
+  it.each([
+    ['stale', '1', 1],
+    ['last', '0', 0],
+    ['chosen', '0', 1],
+  ])('starts when released as %s, with HOLDFAST_STALE=%s', (word, variable, reported) => {
+    const { launch } = aSite(true);
+    launch(A);
+    const member = launch(A, released(word));
+    expect(member.read('stale')).toBe(variable);
+    expect(member.run(look).stdout).toContain(`stale ${reported}\n`);
+  });
+
+  it('keeps the data that it has left with for a recovery, also after a destroy', () => {
+    const { launch, destroy } = aSite(true);
+    const first = launch(A);
+    first.run(leave('true'));
+    destroy();
+    expect(launch(A, released('last')).run(look).stdout).toContain('stage waiting old');
+    const survivor = launch(A, released('chosen'));
+    survivor.run(cluster.recover?.({ ...COMMANDS, Recover: 'true' }, context, survivor));
+    expect([launch(A).founds, existsSync(`${first.DataDir}/${first.id}`)]).toEqual(['0', true]);
+  });
+
+  it('does not run Recover unless Init has succeeded', () => {
+    const { launch } = aSite(true);
+    launch(A);
+    const held = launch(A, { isStale: true });
+    const { stderr } = held.run(cluster.recover?.({ ...COMMANDS, Recover: 'touch ran' }, context, held));
+    expect([stderr, held.read('ran')]).toEqual([
+      expect.stringContaining('Init has not succeeded'),
+      undefined,
+    ]);
+  });
 });
 
 describe('the documents of the flavor cluster', () => {

@@ -2,7 +2,7 @@ import type { Json } from '../../lib/core/base/json.js';
 import type { Models } from '../../lib/local/models/index.js';
 import type { Nodes } from '../../lib/local/ssm/commands.js';
 import { COMMANDS } from './cluster-commands.js';
-import { pets } from './scenario-specs.js';
+import { pets, spreadCattle } from './scenario-specs.js';
 
 type Keys = Readonly<Record<string, Json>>;
 
@@ -10,16 +10,26 @@ export interface LeaderGroup {
   /** The last numbers of its addresses. @default [31, 32, 33] */
   readonly places?: readonly number[];
   readonly volumes?: boolean;
+  /** Consecutive places are in different zones. */
+  readonly isSpread?: boolean;
   readonly flavor?: Keys;
   readonly instance?: Keys;
   readonly run?: Keys;
   readonly properties?: Keys;
 }
 
+const spreadPets: typeof pets = (id, LogicalIDs, more = {}) => {
+  const Flavor = { Plugin: 'cluster', Properties: { ...more.flavor } };
+  return spreadCattle(id, 0, {
+    ...more,
+    properties: { Allocation: { LogicalIDs }, Flavor, ...more.properties },
+  });
+};
+
 export const leaderGroup = (id: string, { places = [31, 32, 33], volumes, ...more }: LeaderGroup = {}) =>
-  pets(
+  (more.isSpread ? spreadPets : pets)(
     id,
-    places.map((place) => `10.0.1.${place}`),
+    places.map((place) => `10.0.${more.isSpread ? 1 + ((place - 1) % 3) : 1}.${place}`),
     {
       plugin: 'cluster',
       run: more.run ?? {},

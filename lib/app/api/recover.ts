@@ -111,11 +111,19 @@ export const recoverNow = async (
   );
   const { volumes = [] } = cluster.group;
   const stale = data.get(survivor.id)?.role === 'stale' ? [staleLoss(volumes, survivor.logicalId)] : [];
-  const Reason = [what, ...stale, ...(done ? [] : [MAY_EXPIRE]), ...silent, ...warnings].join('; ');
+  const Reason = [
+    what,
+    ...stale,
+    ...(done ? [] : [MAY_EXPIRE]),
+    ...silent,
+    ...(revision.volumes ? [SET_ASIDE] : []),
+    ...warnings,
+  ].join('; ');
   await publishAndWake(cluster, 'cluster.recovered', Reason, survivor.id);
   return { ID, Instance, Reason };
 };
 
+const SET_ASIDE = 'other members that set their data aside need room for a second copy on their volumes';
 const MAY_EXPIRE = 'if the command has not reached the node yet, it may expire and change nothing';
 
 const checkQuorum = async ({ runtime, group, revision, flavor, records }: Cluster) => {

@@ -1,6 +1,7 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import { recommendedSurvivor, whyNoSurvivor } from '../../core/cluster/survivors.js';
+import { leastStale, recommendedSurvivor, whyNoSurvivor } from '../../core/cluster/survivors.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
+import { recencyAt } from '../../core/volumes/newest-data.js';
 import { staleLoss } from '../../core/volumes/stale-loss.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
 import type { SurvivorView } from '../cluster-report.js';
@@ -21,7 +22,9 @@ export const survivorViews = (
   volumes: readonly VolumeRecord[] = [],
 ): readonly SurvivorView[] => {
   const reports = memberDataIn(notes);
-  const recommended = recommendedSurvivor(reports);
+  const stale = leastStale(reports, records, volumes);
+  const recommended =
+    stale && recencyAt(volumes, stale.logicalId) > 0 ? stale.id : recommendedSurvivor(reports);
   return records
     .filter(({ state }) => state === 'running')
     .map(({ id, logicalId }) => {

@@ -18,6 +18,7 @@ import type { Learned } from '../../core/scaling/learned.js';
 import type { Total } from '../../core/scaling/load-source.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { VolumeDescription } from '../../core/volumes/volume.js';
+import type { NodeNotes } from '../health/node-notes.js';
 import { publishEvents } from '../publish-events.js';
 import type { Invocation, Runtime } from '../runtime.js';
 
@@ -52,8 +53,8 @@ export interface PassState {
   cluster: ClusterView | undefined;
   /** Absent until this pass has run a health check. */
   quorum?: QuorumHistory;
-  /** The members that waited with stale data at this pass's health check. */
-  held?: readonly InstanceId[];
+  /** The nodes' notes from this pass's health check. */
+  notes?: NodeNotes | undefined;
   /** Certificate expiry dates from this pass's health checks, if it ran any. */
   certificates?: CertificateNews;
   /** Members that the cluster still lists although their instance is gone. */

@@ -33,7 +33,7 @@ const recommendation = (survivors: readonly SurvivorView[]): string => {
   const best = survivors.find(({ Recommended }) => Recommended);
   if (best !== undefined) return `Recommended: ${best.ID}. No voter that answered has newer data.`;
   if (survivors.some(({ Loses }) => Loses))
-    return 'Prefer a voter whose data is not stale, or else the member that became stale last.';
+    return 'Prefer a voter whose data is not stale, or else the member that left the cluster last.';
   const hasNoVoter =
     survivors.length > 0 && survivors.every(({ Role }) => Role === 'learner' || Role === 'none');
   return `No member is recommended: ${hasNoVoter ? 'no voter is left' : 'the software does not report how new the data of each voter is'}.`;

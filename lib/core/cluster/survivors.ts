@@ -1,4 +1,7 @@
 import type { InstanceId } from '../base/ids.js';
+import type { InstanceRecord } from '../member/instance.js';
+import { recencyAt } from '../volumes/newest-data.js';
+import type { VolumeRecord } from '../volumes/volume.js';
 
 /** `learner`: the member was still copying the data, and never voted. `stale`: it waits with old data. `none`: it has no usable data of this cluster. */
 export const DATA_ROLES = ['voter', 'learner', 'stale', 'none'] as const;
@@ -21,6 +24,18 @@ export const recommendedSurvivor = (reports: Reports): InstanceId | undefined =>
   const positions = voters.flatMap(([id, { position }]) => (position ? [{ id, ...position }] : []));
   return positions.length < voters.length ? undefined : positions.sort((a, b) => b.value - a.value)[0]?.id;
 };
+
+/** The waiting member that was current last, unless a voter has started. */
+export const leastStale = (
+  reports: Reports,
+  records: readonly InstanceRecord[],
+  volumes: readonly VolumeRecord[],
+): InstanceRecord | undefined =>
+  (votersIn(reports).length > 0 ? [] : records)
+    .filter(({ id }) => reports.get(id)?.role === 'stale')
+    .sort(
+      (a, b) => recencyAt(volumes, b.logicalId) - recencyAt(volumes, a.logicalId) || (a.id < b.id ? -1 : 1),
+    )[0];
 
 /** Why a recovery from this member would discard the cluster's data; `undefined` if no running voter has any. With a leader, a user may choose stale data. */
 export const whyNoSurvivor = (

@@ -5,6 +5,7 @@ import type { Problem, ProblemName } from '../state/problem.js';
 import type { Wait } from '../wait.js';
 import { zoneProblem } from '../zones/zone-problem.js';
 import { churnProblem } from './churn/churn.js';
+import { redundancyLost, volumeSuspect } from './data-problems.js';
 import { diskProblems } from './disk-problems.js';
 import { addressKey } from './launch/address-holder.js';
 import { launchesFailing, launchOptionFailing } from './launch/launch-problems.js';
@@ -115,6 +116,8 @@ const FINDERS: readonly Finder[] = [
   diskProblems,
   addressInUse,
   spotReclaimed,
+  volumeSuspect,
+  redundancyLost,
   launchesFailing,
   launchOptionFailing,
   repairBlocked,

@@ -80,6 +80,8 @@ export type ClusterCause =
 
 export type LeaderCause = 'no-leader' | 'two-leaders' | 'copying' | 'copy-slow' | 'no-healthy-target';
 
+export type DataCause = 'stale-data' | 'only-old-data' | 'bad-data' | 'one-copy';
+
 export type GroupCause =
   | 'frozen'
   | 'fleet-frozen'
@@ -103,7 +105,7 @@ export type GroupCause =
   | 'unknown';
 
 /** The names are released: `status --json` has them. Each needs its row in `advice`, and a story in `test/advice`. */
-export type CauseKind = LaunchCause | MemberCause | ClusterCause | LeaderCause | GroupCause;
+export type CauseKind = LaunchCause | MemberCause | ClusterCause | LeaderCause | DataCause | GroupCause;
 
 /** The obstacle of a stuck rollout. */
 export type StuckOn =
@@ -144,6 +146,12 @@ export interface Cause {
   /** With `health-unknown`: the step instead of terminating the member, if that would not work or not be safe. */
   readonly offers?: 'report' | 'nothing';
   readonly stuckOn?: StuckOn;
+  /** A logical ID that is no longer declared, and whose volume has a copy of the cluster's data. */
+  readonly removedCopy?: string;
+  /** With `bad-data`: the other members have a confirmed leader or a quorum, so an empty member can copy from them. */
+  readonly canCopy?: true;
+  /** A recovery can start this waiting member with its old data. */
+  readonly survivor?: string;
   readonly since?: Instant;
   /** When Holdfast tries again, or the cause expires. */
   readonly retryAt?: Instant;

@@ -30,6 +30,9 @@ export const isStalePlace = (group: Owner, revision: Declared, slot: LogicalId |
 export const recencyOf = ({ newest, staleSince = 0 }: VolumeRecord): number =>
   newest ? Number.MAX_SAFE_INTEGER : staleSince;
 
+export const recencyAt = (volumes: readonly VolumeRecord[], slot: LogicalId | undefined): number =>
+  Math.max(0, ...volumes.filter((record) => record.slot === slot).map(recencyOf));
+
 /** The volume with the most recent data among those of logical IDs that are no longer declared. */
 export const removedCopy = (group: Owner, revision: Declared): VolumeRecord | undefined =>
   withDeclaredName(group, revision)

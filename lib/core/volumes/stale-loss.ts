@@ -8,8 +8,7 @@ export const volumeList = (volumes: readonly VolumeRecord[]): string =>
 export const staleLoss = (volumes: readonly VolumeRecord[], slot: LogicalId | undefined): string => {
   const own = volumes.filter((record) => record.slot === slot);
   const since = Math.max(0, ...own.map(({ staleSince = 0 }) => staleSince));
-  const when =
-    since === 0 ? 'it last followed the cluster' : `about ${new Date(since).toISOString().slice(0, 16)}Z`;
+  const when = since === 0 ? 'it last followed the cluster' : `about ${new Date(since).toISOString()}`;
   const newer = own.some(({ newest }) => newest) ? [] : volumes.filter(({ newest }) => newest);
   const where = newer.length === 0 ? '' : `; newer data is on record for ${volumeList(newer)}`;
   return `its data is stale, so all writes since ${when} are lost${where}`;

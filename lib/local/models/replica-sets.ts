@@ -27,6 +27,7 @@ export interface Replica {
   copiesUntil?: Instant | undefined;
   isStopped?: boolean;
   lags?: boolean;
+  isDamaged?: boolean | undefined;
 }
 
 /** The faults and the true state of clusters with `Quorum: leader`. */
@@ -35,6 +36,10 @@ export interface Replication {
   setLagging(instance: string, lags: boolean): void;
   /** Whether a failover promotes a replica that lacks writes, as Sentinel does. By default it waits, as Patroni's synchronous mode does. */
   setAsynchronous(isAsynchronous: boolean): void;
+  /** The instance's data is unusable: its server exits, and so does that of each successor on its volume. */
+  damage(instance: string): void;
+  /** The number of running members that an election needs, such as two for Sentinel. One by default. */
+  setVotesNeeded(votes: number): void;
   sets(): readonly Readonly<ReplicaSet>[];
   /** By the instance that had the data last. */
   replicas(): Readonly<Record<string, Readonly<Replica>>>;
@@ -48,6 +53,7 @@ interface State {
   /** The data of each snapshot, and of each volume from one that no instance has had yet. */
   copies?: Record<string, Replica>;
   isAsynchronous: boolean;
+  votesNeeded?: number;
 }
 
 /** Software with one leader, which elects by itself and omits dead members from its list. */
@@ -55,7 +61,8 @@ export const replicaSets = (site: Site) => {
   const { clock } = site;
   let state: State = { sets: [], replicas: {}, holders: {}, isAsynchronous: false };
 
-  const isServing = (id: string): boolean => site.isReachable(id) && !state.replicas[id]?.isStopped;
+  const isServing = (id: string): boolean =>
+    site.isReachable(id) && !state.replicas[id]?.isStopped && !state.replicas[id]?.isDamaged;
   const serving = (set: ReplicaSet) =>
     Object.entries(state.replicas).filter(([id, replica]) => replica.set === set.id && isServing(id));
   const setOf = (id: string) => state.sets.find((set) => set.id === state.replicas[id]?.set);
@@ -74,6 +81,7 @@ export const replicaSets = (site: Site) => {
       set.electsAt = clock.now() + TIMES.failoverMs;
       clock.at(set.electsAt, settle);
     }
+    if (serving(set).length < (state.votesNeeded ?? 1)) return;
     const [best] = serving(set).sort(([, one], [, other]) => other.position - one.position);
     const least = state.isAsynchronous ? 1 : set.position;
     if (best !== undefined && clock.now() >= set.electsAt && best[1].position >= least) promote(set, ...best);
@@ -110,6 +118,15 @@ export const replicaSets = (site: Site) => {
       state.isAsynchronous = isAsynchronous;
       settle();
     },
+    damage: (instance) => {
+      const replica = state.replicas[instance];
+      if (replica !== undefined) replica.isDamaged = true;
+      settle();
+    },
+    setVotesNeeded: (votes) => {
+      state.votesNeeded = votes;
+      settle();
+    },
     sets: () => state.sets,
     replicas: () => state.replicas,
   };
@@ -141,7 +158,12 @@ export const replicaSets = (site: Site) => {
       state.holders[volume] = instance;
       delete state.replicas[before];
       if (keepsData && left !== undefined)
-        state.replicas[instance] = { set: left.set, address: left.address, position: left.position };
+        state.replicas[instance] = {
+          set: left.set,
+          address: left.address,
+          position: left.position,
+          isDamaged: left.isDamaged,
+        };
     },
 
     /** Starts the server. An empty one needs a leader to copy from, unless it founds the cluster. */
@@ -194,7 +216,14 @@ export const replicaSets = (site: Site) => {
     /** Makes a member the leader, if it has data. */
     recover(instance: string): boolean {
       const [set, own] = [setOf(instance), state.replicas[instance]];
-      if (set === undefined || own === undefined || own.position === 0 || !site.isUp(instance)) return false;
+      if (
+        set === undefined ||
+        own === undefined ||
+        own.position === 0 ||
+        own.isDamaged ||
+        !site.isUp(instance)
+      )
+        return false;
       own.isStopped = false;
       promote(set, instance, own);
       return true;

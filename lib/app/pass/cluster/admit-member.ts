@@ -5,6 +5,7 @@ import { freezeInForce } from '../../../core/group/freeze.js';
 import { terminatingInstances } from '../../../core/group/order.js';
 import { newestVolumes } from '../../../core/volumes/newest-data.js';
 import { flavorContext } from '../../health/ask-flavor.js';
+import { heldIn } from '../../health/node-notes.js';
 import { isNoAnswer } from '../../health/start-command.js';
 import { runTask } from '../drain/run-task.js';
 import { hasTimeFor, type PassState, publishEvent, saveEvents } from '../pass-state.js';
@@ -27,7 +28,8 @@ export const admitMember = async (state: PassState): Promise<void> => {
 
 /** Lets the held members start with their stale data, if they may. That changes no member list, so a freeze does not delay it. */
 export const releaseMembers = async (state: PassState): Promise<void> => {
-  const { runtime, revision, group, cluster, quorum, held = [] } = state;
+  const { runtime, revision, group, cluster, quorum } = state;
+  const held = heldIn(state.notes);
   if (held.length === 0 || group.watch !== 'watched' || runtime.observes) return;
   const release = releaseOf(cluster, quorum, newestVolumes(group, revision), runtime.clock.now());
   if (release === undefined) return;

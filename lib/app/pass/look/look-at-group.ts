@@ -4,7 +4,6 @@ import { applyReported } from '../../../core/member/reported.js';
 import type { Wake } from '../../../ports/outbox.js';
 import { provedByChecks } from '../../health/check-health.js';
 import { viewWhenAllEnded } from '../../health/ended-cluster.js';
-import { heldIn } from '../../health/node-notes.js';
 import { publishEvents } from '../../publish-events.js';
 import { endAside } from '../aside/end-aside.js';
 import { markStandby } from '../aside/stand-by.js';
@@ -126,7 +125,7 @@ export const checkAllHealth = async (state: PassState): Promise<void> => {
   state.records = [...probed.records, ...state.records.filter((record) => !isAsked(record))];
   state.impaired = probed.impaired;
   state.unregistered = probed.unregistered;
-  state.held = heldIn(probed.notes);
+  state.notes = probed.notes;
   state.certificates = probed.certificates;
   const { runtime, revision, records, group } = state;
   state.cluster = await viewWhenAllEnded(runtime, revision, records, probed, group);

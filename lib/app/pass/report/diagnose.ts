@@ -8,12 +8,12 @@ import { checkedKey } from '../../../core/revision/checked-revision.js';
 import { rollbackTarget } from '../../../core/revision/rollback-target.js';
 import type { Cause, CauseKind } from '../../../core/state/cause.js';
 import { causeOutsideConfig } from '../../../core/state/cause-outside-config.js';
-import { quorumLossCause } from '../../../core/state/cluster-problems.js';
 import { causeOf, type Problem } from '../../../core/state/problem.js';
 import type { PassState } from '../pass-state.js';
 import { checkRollback } from './check-rollback.js';
 import { launchCause } from './diagnose-launch.js';
 import { targetGroupCause } from './diagnose-targets.js';
+import { lossCause, staleCause, withOldCopies } from './stale-problems.js';
 
 /** A command names at most this many instances. The next status has the rest. */
 const MOST_NAMED = 50;
@@ -57,8 +57,14 @@ const OF_CONFIG: readonly CauseKind[] = [
 const refined = async (state: PassState, cause: Cause, instance: string | undefined): Promise<Cause> => {
   const member = state.records.find(({ id }) => id === instance);
   if (cause.kind === 'tags-lost') return lostTags(state) ?? cause;
+  if (cause.kind === 'volume-lost') return withOldCopies(state, cause);
   if (cause.kind !== 'health-unknown') return launchCause(state, cause, member);
-  return causeOutsideConfig(member) ?? (await targetGroupCause(state, member)) ?? cause;
+  return (
+    staleCause(state, member?.id) ??
+    causeOutsideConfig(member) ??
+    (await targetGroupCause(state, member)) ??
+    cause
+  );
 };
 
 /** The cause of the rollout's problem, and whether the rollback that a problem offers can work. */
@@ -124,7 +130,7 @@ export const statusCauses = (
   const since = state.group.status.quorumCause?.since ?? now;
   const divergenceCause = divergence > 0 ? lostTags(state) : undefined;
   return {
-    ...(quorumLost !== undefined && { quorumCause: { ...quorumLossCause(state), since } }),
+    ...(quorumLost !== undefined && { quorumCause: { ...lossCause(state), since } }),
     ...(divergenceCause && { divergenceCause }),
   };
 };

@@ -1,10 +1,13 @@
 import type { Instant } from '../../../core/base/ids.js';
+import { openCopy } from '../../../core/member/copy.js';
+import { isPresent } from '../../../core/member/instance.js';
 import { findingOf } from '../../../core/state/lasting-problems.js';
 import { copyProblems, twoLeaders } from '../../../core/state/leader-problems.js';
 import type { Problem } from '../../../core/state/problem.js';
 import { targetGroupName } from '../../../core/text/target-group-name.js';
 import { hasHealthyTarget, readTargetGroups } from '../../health/read-target-groups.js';
 import type { PassState } from '../pass-state.js';
+import { memberWaiting } from './stale-problems.js';
 
 /** The problems of a cluster's leader and replicas. */
 export const leaderProblems = async (
@@ -12,9 +15,19 @@ export const leaderProblems = async (
   now: Instant,
 ): Promise<readonly (Problem | undefined)[]> => [
   twoLeaders(state.cluster),
-  ...copyProblems(state.records, state.revision.spec, now),
+  memberWaiting(state, now),
+  ...copyProblems(state.records, state.revision.spec, now).map((it) => withSharedCause(state, it)),
   await noHealthyTarget(state),
 ];
+
+/** If several replicas have fallen behind and none is current, replacing one does not help. */
+const withSharedCause = ({ group, records }: PassState, problem: Problem): Problem => {
+  const since = group.status.current?.aloneSince;
+  const behind = records.filter((it) => isPresent(it) && it.everHealthy && openCopy(it) !== undefined);
+  return problem.name === 'copy slow' && since !== undefined && behind.length > 1
+    ? { ...problem, cause: { kind: 'one-copy', since } }
+    : problem;
+};
 
 /** Target groups do not decide the health of a cluster with a leader, so nothing else shows that clients cannot reach it. */
 const noHealthyTarget = async ({

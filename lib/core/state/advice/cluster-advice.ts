@@ -1,5 +1,6 @@
 import { deleteCommand, oldDataText } from '../../cluster/old-data.js';
 import type { ClusterCause } from '../cause.js';
+import { declareRemovedCopy } from './data-advice.js';
 import {
   type Advice,
   change,
@@ -80,6 +81,7 @@ export const CLUSTER_ADVICE: Advice<ClusterCause> = {
   'majority-terminated': (it) => [checkMembers(it), recover(it)],
   'all-terminated': (it) => [
     checkMembers(it),
+    declareRemovedCopy(it),
     it.resource !== undefined &&
       losing(
         run(`flavor restore ${it.group}`, 'restores the newest backup'),

@@ -1,4 +1,5 @@
 import type { LaunchCause } from '../cause.js';
+import { declareRemovedCopy } from './data-advice.js';
 import {
   type Advice,
   bootOutput,
@@ -184,6 +185,7 @@ export const LAUNCH_ADVICE: Advice<LaunchCause> = {
       'snapshot',
       `if ${it.resource} has a snapshot, create a volume from it with the same tags and zone`,
     ),
+    declareRemovedCopy(it),
     losing(
       run(`volume forget ${it.group} ${it.resource}`, 'continues with the restored volume, or an empty one'),
       `${it.resource} cannot be used again`,

@@ -1,5 +1,6 @@
 import type { LeaderCause } from '../cause.js';
 import { waitForQuorum } from './cluster-advice.js';
+import { declareRemovedCopy, recoverCommand } from './data-advice.js';
 import { type Advice, change, checkMembers, ec2, losing, run, terminate, wait } from './step.js';
 
 export const LEADER_ADVICE: Advice<LeaderCause> = {
@@ -22,8 +23,9 @@ export const LEADER_ADVICE: Advice<LeaderCause> = {
         'its server cannot be restarted',
         'its data outside Volumes',
       ),
+    declareRemovedCopy(it),
     losing(
-      run(`flavor recover ${it.group}`, 'makes one survivor the leader'),
+      run(recoverCommand(it), 'makes one survivor the leader'),
       'no member with newer data can return (docs/reference/runbooks.md#quorumslost)',
       'the writes that the survivor lacks',
     ),

@@ -2,6 +2,7 @@ import type { CauseKind } from '../cause.js';
 import { causeOf, type Problem } from '../problem.js';
 import { rootProblem } from '../root-problem.js';
 import { CLUSTER_ADVICE } from './cluster-advice.js';
+import { DATA_ADVICE } from './data-advice.js';
 import { GROUP_ADVICE } from './group-advice.js';
 import { LAUNCH_ADVICE } from './launch-advice.js';
 import { LEADER_ADVICE } from './leader-advice.js';
@@ -13,6 +14,7 @@ export const ADVICE: Advice<CauseKind> = {
   ...MEMBER_ADVICE,
   ...CLUSTER_ADVICE,
   ...LEADER_ADVICE,
+  ...DATA_ADVICE,
   ...GROUP_ADVICE,
 };
 

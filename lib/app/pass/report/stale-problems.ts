@@ -1,0 +1,69 @@
+import type { InstanceId, Instant } from '../../../core/base/ids.js';
+import { releaseOf, releaseTime } from '../../../core/cluster/stale-members.js';
+import { leastStale } from '../../../core/cluster/survivors.js';
+import type { Cause } from '../../../core/state/cause.js';
+import { quorumLossCause } from '../../../core/state/cluster-problems.js';
+import type { Problem } from '../../../core/state/problem.js';
+import { newestVolumes, recencyAt, recencyOf, removedCopy } from '../../../core/volumes/newest-data.js';
+import { placesWithData } from '../../../core/volumes/returning.js';
+import { volumeList } from '../../../core/volumes/stale-loss.js';
+import { flavorContext } from '../../health/ask-flavor.js';
+import { heldIn, memberDataIn } from '../../health/node-notes.js';
+import type { PassState } from '../pass-state.js';
+
+const waitingIn = ({ cluster, quorum, group, revision, notes }: PassState, now: Instant) =>
+  releaseOf(cluster, quorum, newestVolumes(group, revision), now) === undefined ? heldIn(notes) : [];
+
+/** Names the members that may not start yet, and the volumes that they wait for. */
+export const memberWaiting = (state: PassState, now: Instant): Problem | undefined => {
+  const ids = waitingIn(state, now);
+  if (ids.length === 0) return undefined;
+  const names = ids.map((id) => `${id} (${state.records.find((it) => it.id === id)?.logicalId})`);
+  const newest = volumeList(newestVolumes(state.group, state.revision));
+  return {
+    name: 'member waiting',
+    why: `${names.join(', ')} ${ids.length === 1 ? 'waits' : 'wait'} before Init with stale data; the current data is on ${newest}`,
+    cause: staleCause(state, ids[0]),
+  };
+};
+
+/** The cause of a member's unknown health if it waits with stale data. */
+export const staleCause = (state: PassState, id: InstanceId | undefined): Cause | undefined => {
+  if (id === undefined || !waitingIn(state, state.runtime.clock.now()).includes(id)) return undefined;
+  const retryAt = releaseTime(state.quorum);
+  return withOldCopies(state, { kind: 'stale-data', ...(retryAt && { retryAt }) });
+};
+
+/** Adds the old copies from which a cluster can be recovered, unless a member has started with a complete one. */
+export const withOldCopies = (state: PassState, cause: Cause): Cause => {
+  const { group, revision, runtime, records, cluster, notes = new Map() } = state;
+  const data = memberDataIn(notes);
+  if (cluster?.kind === 'read' || [...data.values()].some(({ role }) => role === 'voter')) return cause;
+  // Only a flavor whose members wait before they start keeps the data of a removed member usable.
+  const { plugin, properties } = revision.spec.flavor;
+  if (!runtime.flavors.find(plugin)?.admit?.(properties, flavorContext(runtime, revision))) return cause;
+  const { volumes = [] } = group;
+  const best = leastStale(data, records, volumes);
+  const removed = removedCopy(group, revision);
+  const isBetter = removed && (best === undefined || recencyOf(removed) > recencyAt(volumes, best.logicalId));
+  return {
+    ...cause,
+    ...(best && cluster?.kind === 'lost' && { survivor: best.id }),
+    ...(isBetter && { removedCopy: removed.slot }),
+  };
+};
+
+/** The cause of a lost quorum. Waiting cannot help once every member with data has answered that it is old. */
+export const lossCause = (state: PassState): Cause => {
+  const { group, revision, records, notes = new Map() } = state;
+  const { resource, ...cause } = withOldCopies(state, quorumLossCause(state));
+  const data = memberDataIn(notes);
+  const stale = records.filter(({ id }) => data.get(id)?.role === 'stale');
+  const newest = newestVolumes(group, revision).map(({ slot }) => slot);
+  const awaited = (newest.length > 0 ? newest : [...placesWithData(group, revision)]).filter(
+    (slot) => !stale.some(({ logicalId }) => logicalId === slot),
+  );
+  if (cause.survivor !== undefined && awaited.length === 0) return { ...cause, kind: 'only-old-data' };
+  // The successor of a waiting member would wait too.
+  return resource === undefined || stale.some(({ id }) => id === resource) ? cause : { ...cause, resource };
+};

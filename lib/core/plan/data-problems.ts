@@ -1,0 +1,71 @@
+import { oldDataText } from '../cluster/old-data.js';
+/** Problems of the data on members' volumes. They are only reported, and change no repair. */
+
+import type { Classified } from '../member/classify.js';
+import { isPresent, lackedKmsKey, stopCause, wasHealthy } from '../member/instance.js';
+import { findingOf } from '../state/lasting-problems.js';
+import type { Problem } from '../state/problem.js';
+import { inBucket, type Situation, sizeOf } from './situation.js';
+
+const ALONE_MS = 300_000;
+
+export const redundancyLost = (situation: Situation): Problem | undefined => {
+  const { group, revision, observed, now } = situation;
+  const { aloneSince: since, members = {} } = group.status.current ?? {};
+  if (since === undefined || revision.quorum?.leader === undefined || sizeOf(situation) < 2) return undefined;
+  if (observed.cluster === undefined || observed.cluster.kind === 'lost') return undefined;
+  if (!now.reached(since + ALONE_MS)) return undefined;
+  return {
+    name: 'redundancy lost',
+    why: `only the leader, ${Object.values(members).join()}, has current data, so new writes have one copy`,
+    cause: { kind: 'one-copy', since },
+  };
+};
+
+/** Names the volumes on which successive instances have failed, although their config works for other pets. */
+export const volumeSuspect = (situation: Situation): Problem | undefined => {
+  const { group, revision, members, observed, spec } = situation;
+  if (revision.volumes === undefined || spec.allocation.kind !== 'logicalIds') return undefined;
+  const healthy = inBucket(situation, 'healthy').filter(({ member }) => member.health === 'healthy');
+  const working = new Set(healthy.map(({ member }) => member.configHash));
+  const failed = members.filter((entry) => hasFailedOnVolumes(entry) && working.has(entry.member.configHash));
+  const slots = new Set(failed.map(({ member }) => member.logicalId));
+  for (const slot of spec.allocation.logicalIds.filter((it) => slots.has(it))) {
+    const own = members.flatMap(({ member }) => (member.logicalId === slot ? member : []));
+    const workedAt = Math.max(0, ...own.filter(wasHealthy).map(({ launchedAt }) => launchedAt));
+    const volumes = (group.volumes ?? [])
+      .filter((it) => it.slot === slot && !it.blank && revision.volumes?.some(({ name }) => name === it.name))
+      .map(({ id }) => id);
+    const failures = failed
+      .map(({ member }) => member)
+      .filter((it) => it.launchedAt > workedAt && volumes.some((id) => it.disks?.volumes?.includes(id)))
+      .sort((one, other) => other.launchedAt - one.launchedAt || (one.id < other.id ? -1 : 1));
+    const [last] = failures;
+    const resource = volumes.join(' ');
+    // With a long grace, the record of one failure expires before the next.
+    const isKnown = findingOf(group.status, 'volume suspect')?.cause?.resource === resource;
+    if (last === undefined || (failures.length < 2 && !isKnown)) continue;
+    const present = own.find(isPresent);
+    if (present?.diskFault?.state === 'full') continue;
+    // A copy that runs out of space may free it again before a check sees a full disk.
+    const aside = last.oldData
+      ? `; ${oldDataText(last.oldData)} that is set aside may leave no room for a copy`
+      : '';
+    return {
+      name: 'volume suspect',
+      why: `successive instances of ${slot} have failed on ${volumes.join(', ')}, while others with the same config are healthy, so its data may be unusable (${last.id}: ${last.healthReason})${aside}`,
+      ...(present && { instance: present.id }),
+      cause: { kind: 'bad-data', resource, ...(observed.cluster?.kind === 'read' && { canCopy: true }) },
+    };
+  }
+  return undefined;
+};
+
+/** The instance got its volumes and never became healthy, and nothing else on record explains that. */
+const hasFailedOnVolumes = ({ member, failedHook }: Classified): boolean => {
+  const { disks, diskFault, failureCounted, destroyedByUs } = member;
+  if (!failureCounted || wasHealthy(member) || failedHook !== undefined || member.serviceWait) return false;
+  if (diskFault?.state === 'full' || lackedKmsKey(member)) return false;
+  if (stopCause(member) === 'user' && !destroyedByUs) return false;
+  return disks !== undefined && (disks.since !== undefined || disks.why === 'lost');
+};

@@ -1,0 +1,97 @@
+import type { DataCause } from '../cause.js';
+import {
+  type Advice,
+  change,
+  checkMembers,
+  ec2,
+  edit,
+  type Incident,
+  losing,
+  run,
+  terminate,
+  unhealthy,
+  wait,
+} from './step.js';
+
+export const declareRemovedCopy = (it: Incident) =>
+  it.removedCopy !== undefined &&
+  edit(
+    it,
+    'Allocation.LogicalIDs',
+    `declare ${it.removedCopy} again: its volume has a copy of the data, which flavor recover can then use`,
+  );
+
+export const recoverCommand = ({ group, survivor }: Incident): string =>
+  `flavor recover ${group}${survivor === undefined ? '' : ` --survivor ${survivor}`}`;
+
+const copyAgain = (it: Incident) => {
+  const { group, resource = '' } = it;
+  const precondition = 'the other members are healthy';
+  return [
+    change(
+      'volume',
+      `to copy the data again, take all of the following steps. First remove the tag holdfast.volume from ${resource}; its data stays`,
+      ec2(it, `delete-tags --resources ${resource} --tags Key=holdfast.volume`),
+    ),
+    ...resource
+      .split(' ')
+      .map((volume) =>
+        losing(
+          run(`volume forget ${group} ${volume}`, 'gives the next instance an empty volume'),
+          precondition,
+          'the use of the old volume',
+        ),
+      ),
+    terminate(it, precondition) ||
+      wait(
+        'the next instance copies the data. If one has launched on the old volume by now, replace it with holdfast group destroy-instance',
+      ),
+  ];
+};
+
+export const DATA_ADVICE: Advice<DataCause> = {
+  'stale-data': (it) => [
+    wait(
+      'a stale member starts once a leader is confirmed, or a current member has reported none for five minutes',
+      it.retryAt,
+    ),
+    checkMembers(it),
+    it.survivor === undefined
+      ? change(
+          'instance',
+          'repair the members with current data; if none can start, stop them to allow a recovery',
+        )
+      : losing(
+          run(recoverCommand(it), 'starts the stale member as the leader'),
+          'no member with current data can return',
+          'all writes since it fell behind',
+        ),
+  ],
+  'only-old-data': (it) => [
+    checkMembers(it),
+    declareRemovedCopy(it),
+    losing(
+      run(recoverCommand(it), 'starts a new cluster with the old data of this member'),
+      'no newer copy exists',
+      'all writes since it fell behind',
+    ),
+  ],
+  'bad-data': (it) => [
+    unhealthy(it),
+    ...(it.canCopy
+      ? copyAgain(it)
+      : [
+          change(
+            'volume',
+            `repair the data on ${it.resource}, or restore it (docs/tasks/volumes.md#backup-and-restore)`,
+          ),
+        ]),
+  ],
+  'one-copy': (it) => [
+    checkMembers(it),
+    change(
+      'replication',
+      "unless a copy is making progress, check the replicas' logs, their credentials and their route to the leader",
+    ),
+  ],
+};

@@ -1,0 +1,55 @@
+import type { DataCause } from '../../lib/core/state/cause.js';
+import { rolesIn, spreadLeaderGroup, staleFirst, untagVolume, volumeAt } from '../support/stale-members.js';
+import { ID, type Stories } from './story.js';
+
+const group = spreadLeaderGroup(ID);
+
+export const DATA_STORIES: Stories<DataCause> = {
+  'stale-data': {
+    group,
+    begin: async (world) => {
+      await staleFirst(world, ID);
+      return { passes: () => world.faults.clear() };
+    },
+    shows: /waits before Init with stale data; the current data is on vol-.* --survivor i-/,
+    steps: ['wait'],
+  },
+  'only-old-data': {
+    group,
+    begin: async (world) => {
+      await world.commit(spreadLeaderGroup(ID, { places: [31] }), { Confirm: true });
+      await world.settle(ID, 3_600);
+      const { id: Volume } = volumeAt(world, '10.0.1.31');
+      for (const { id } of world.members(ID)) world.others.terminate(id);
+      world.others.deleteVolume(Volume);
+      await world.api('Volume.Forget', { ID, Volume });
+      await world.commit(group, { Confirm: true });
+      return { mayLoseData: () => true };
+    },
+    steps: [`flavor recover ${ID} --survivor`],
+  },
+  'bad-data': {
+    group,
+    begin: (world) => {
+      const { id, privateIp } = rolesIn(world, ID).replica;
+      world.software().replication.damage(id);
+      return { account: { volume: () => untagVolume(world, privateIp) }, mayLoseData: () => true };
+    },
+    shows: /have failed on (vol-\w+),.* holdfast.volume from \1.* volume forget app \1 .* destroy-instance/,
+    omits: /correct the/,
+    steps: ['account volume', `volume forget ${ID}`],
+  },
+  'one-copy': {
+    group,
+    begin: (world) => {
+      const { replica, other } = rolesIn(world, ID);
+      const setLagging = (lags: boolean) => {
+        for (const { id } of [replica, other]) world.software().replication.setLagging(id, lags);
+      };
+      setLagging(true);
+      return { account: { replication: () => setLagging(false) } };
+    },
+    shows: 'redundancy lost (warning)',
+    steps: ['account replication'],
+  },
+};
