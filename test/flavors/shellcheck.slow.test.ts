@@ -14,7 +14,8 @@ const READS_SETTINGS = /\s\. \/var\/lib\/holdfast\//;
 
 const shellcheck = (text: string) =>
   spawnSync('shellcheck', ['-s', 'bash', '-f', 'gcc', '-e', leftOut(text), '-'], {
-    input: text,
+    // The boot script of `cluster` has lost this directive of `node.sh` with its comments.
+    input: text.replace(/^\. \/etc\/holdfast\/node\.sh$/m, '# shellcheck source=/dev/null\n$&'),
     encoding: 'utf8',
   });
 
