@@ -1,5 +1,6 @@
 import { describe, expect } from 'vitest';
 import { COMMANDS } from '../support/cluster-commands.js';
+import { releasedCode } from '../support/released.js';
 import { scenario } from '../support/scenario.js';
 import { pets } from '../support/scenario-specs.js';
 import type { World } from '../support/world.js';
@@ -117,6 +118,38 @@ describe('a snapshot of a cluster with a leader', () => {
     expect(await committed(world, 'live', LIVE, snapshot)).toContain('Creating 3 volumes');
     expect(sets(world)[1]).toMatchObject({ restoredFrom: data });
   });
+
+  story('recognizes the seed after the loss of the table', async (world, snapshot, data) => {
+    await destroy(world, 'live');
+    world.faults.add({ kind: 'no-capacity' });
+    await world.commit(group('clone', CLONE, snapshot));
+    await world.clock.advance(6 * MINUTES);
+    expect([sources(world, 'clone'), world.members('clone')]).toEqual([[snapshot], []]);
+    await world.loseTable();
+    world.faults.clear();
+    await committed(world, 'clone', CLONE, snapshot);
+    expect(sets(world)).toMatchObject([{ leader: undefined }, { restoredFrom: data }]);
+  });
+
+  scenario(
+    'restores the data of a group of 0.5.0, whose members the upgrade leaves running',
+    async (world) => {
+      world.plane.deploy(await releasedCode('0.5.0'));
+      await committed(world, 'live', LIVE);
+      const before = world.members('live');
+      world.plane.deploy();
+      await committed(world, 'live', LIVE);
+      await committed(
+        world,
+        'clone',
+        CLONE,
+        world.cloud.ec2.others.snapshotVolume(volumesOf(world, 'live')[0]?.id ?? ''),
+      );
+      expect(sets(world)[1]?.restoredFrom?.set).toBe(sets(world)[0]?.id);
+      expect(world.members('live')).toEqual(before);
+    },
+    { models: true, alone: true },
+  );
 
   story('founds no empty cluster while EC2 refuses the seed', async (world, snapshot, data) => {
     const [volume] = volumesOf(world, 'live');
