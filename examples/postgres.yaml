@@ -1,6 +1,17 @@
-# PostgreSQL with Patroni on Debian 13, and the etcd in which Patroni elects its leader (docs/tasks/leader.md).
-# Open 5432 to clients, 8008 to members and the load balancer, and etcd's 2379 to the members of both groups only:
-# whoever can reach etcd controls PostgreSQL, and can read the members' password.
+# PostgreSQL with Patroni, and the etcd in which Patroni elects its leader (docs/tasks/leader.md).
+# Needs Debian 13 with the SSM agent, which debian-image.sh builds.
+# Open 5432 to clients, 8008 to members and the load balancer, and etcd's 2379 to the members of both groups. All three use TLS.
+#
+# The secrets are parameters under /postgres/STACK/GROUP, which a destroy keeps. Members create the missing ones, and apply changes
+# within two minutes, without a restart. Give their NodeRole:
+#   readsParameters:  /postgres/STACK/GROUP/*, /holdfast/STACK/postgres-etcd/ids/ca.crt, /holdfast/STACK/postgres-etcd/ids/client.*
+#   writesParameters: /postgres/STACK/GROUP/*, unless you create all three yourself
+#   parameterKey:     the control plane's secretsEncryptionKey, if it has one
+#
+#   password  for replication and Patroni's API, on one line. To rotate it, overwrite or delete it.
+#   ca.pem    the key and certificate that sign each member's certificate.
+#   ca.crt    the certificates that members and clients trust. To rotate the CA, append the new certificate, overwrite ca.pem,
+#             and remove the old certificate. After each step, wait until members and clients have it.
 groups:
   postgres-etcd:
     Properties:
@@ -15,9 +26,8 @@ groups:
           Subnets: [subnet-1, subnet-2, subnet-3]
           Volumes:
             data: { Mount: /var/lib/etcd, Ebs: { VolumeSize: 8, Encrypted: true } }
-      Flavor: { Plugin: etcd, Properties: { Cluster: postgres-etcd } }
-      # For TLS, give Patroni the client certificate (docs/tasks/encryption.md) and remove this.
-      Encryption: none
+      # Patroni writes all the time, and never compacts. A full etcd allows no failover.
+      Flavor: { Plugin: etcd, Properties: { Cluster: postgres-etcd, Compaction: { KeepFor: 1h } } }
   postgres:
     Properties:
       Allocation: { LogicalIDs: [10.0.1.90, 10.0.2.90, 10.0.3.90] }
@@ -36,81 +46,159 @@ groups:
         Properties:
           Quorum: leader
           Init: |
-            set -e
+            set -eo pipefail
             etcd='10.0.1.91:2379,10.0.2.92:2379,10.0.3.93:2379'
+            etcd_keys=/holdfast/$HOLDFAST_STACK/postgres-etcd/ids
+            secrets=/postgres/$HOLDFAST_STACK/$HOLDFAST_GROUP
             type patroni pg_lsclusters jq || { apt-get update && apt-get install -y patroni python3-etcd postgresql jq; }
             # The package's own empty database would hold the port.
             systemctl disable --now postgresql
-            # The founder creates the password with which members reach each other, and shares it through etcd.
-            kv() { for host in ${etcd//,/ }; do curl -sf -m 3 "$host/v3/kv/$1" -d "$2" && return; done; }
-            key=$(printf /postgres/password | base64)
-            umask 077
-            [ -s /data/password ] || [ "$HOLDFAST_FOUNDS" != 1 ] || openssl rand -hex 24 >/data/password
-            if [ "$HOLDFAST_FOUNDS" = 1 ]; then
-              until echo "{\"key\": \"$key\", \"value\": \"$(base64 -w 0 /data/password)\"}" | kv put @- >/dev/null; do sleep 2; done
-            fi
-            until [ -s /data/password ]; do
-              kv range "{\"key\": \"$key\"}" | jq -j '.kvs[0].value // empty | @base64d' >/data/password
-              [ -s /data/password ] || sleep 2
-            done
-            password=$(cat /data/password)
+            [ "$HOLDFAST_RESTORED" != 1 ] || [ -s /data/postgres/data/PG_VERSION ] || { echo 'the snapshot has no database in /data/postgres/data' >&2; exit 1; }
             install -d -o postgres -m 700 /data/postgres
-            install -o postgres -m 600 /dev/stdin /etc/patroni/config.yml <<END
-            scope: postgres
+            # Another image may give the user another ID.
+            chown -R postgres: /data/postgres
+            cd /etc/patroni
+
+            # The scope is the group's name, so a restored copy never joins the cluster that it came from.
+            cat >member.yml <<END
+            scope: "$HOLDFAST_GROUP"
             name: "$HOLDFAST_ADDRESS"
-            etcd3: { hosts: "$etcd" }
+            etcd3: { hosts: "$etcd", protocol: https, cacert: $PWD/etcd-ca.crt, cert: $PWD/etcd-client.crt, key: $PWD/etcd-client.key }
             restapi:
               listen: 0.0.0.0:8008
               connect_address: $HOLDFAST_ADDRESS:8008
-              authentication: { username: patroni, password: "$password" }
+              certfile: $PWD/member.pem
+              cafile: $PWD/ca.crt
+              authentication: { username: patroni, password: *password }
             postgresql:
               listen: 0.0.0.0:5432
               connect_address: $HOLDFAST_ADDRESS:5432
               bin_dir: $(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
               data_dir: /data/postgres/data
               use_unix_socket: true
-              parameters: { unix_socket_directories: /run/postgresql }
+              parameters: { unix_socket_directories: /run/postgresql, ssl: 'on', ssl_cert_file: $PWD/member.pem, ssl_key_file: $PWD/member.pem }
               basebackup: { checkpoint: fast }
               use_pg_rewind: true
-              remove_data_directory_on_rewind_failure: true
               authentication:
                 superuser: { username: postgres }
-                replication: { username: replicator, password: "$password" }
-                rewind: { username: rewinder, password: "$password" }
+                replication: { username: replicator, password: *password, sslmode: verify-ca, sslrootcert: $PWD/ca.crt }
+                rewind: { username: rewinder, password: *password, sslmode: verify-ca, sslrootcert: $PWD/ca.crt }
               pg_hba:
                 - local all postgres peer
-                - host replication replicator all scram-sha-256
-                - host all all all scram-sha-256
+                - hostssl replication replicator all scram-sha-256
+                - hostssl all all all scram-sha-256
             END
             # Without this section a member never creates a database, even if etcd has lost its data.
-            [ "$HOLDFAST_FOUNDS" != 1 ] || cat >>/etc/patroni/config.yml <<END
+            [ "$HOLDFAST_FOUNDS" != 1 ] || cat >>member.yml <<END
             bootstrap:
               initdb: [data-checksums, { encoding: UTF8 }]
               dcs: { ttl: 20, loop_wait: 5, retry_timeout: 5, synchronous_mode: true, failsafe_mode: true }
             END
-            install -D -m 644 /dev/stdin /etc/systemd/system/patroni.service.d/data.conf <<END
-            [Unit]
-            RequiresMountsFor=/data
+
+            install /dev/stdin /usr/local/bin/patroni-api <<'END'
+            #!/bin/bash
+            exec curl -sf -m 3 --cacert /etc/patroni/ca.crt "https://${MEMBER:-127.0.0.1}:8008/$1" "${@:2}"
             END
+
+            # This runs each minute. It also follows etcd's client certificate, which lasts 90 days, and changes with a new etcd.
+            declare -p secrets etcd_keys HOLDFAST_ADDRESS >secrets.env
+            install /dev/stdin /usr/local/bin/patroni-secrets <<'END'
+            #!/bin/bash
+            set -eo pipefail
+            . /etc/patroni/secrets.env
+            umask 077
+            work=$(mktemp -d -p /run)
+            trap 'rm -r "$work"' EXIT
+            cd "$work"
+            token=$(curl -sSf -m 5 -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' 169.254.169.254/latest/api/token)
+            metadata() { curl -sSf -m 5 -H "X-aws-ec2-metadata-token: $token" "169.254.169.254/latest/meta-data/$1"; }
+            region=$(metadata placement/region)
+            metadata "iam/security-credentials/$(metadata iam/security-credentials/)" |
+              jq -r '"user = \(.AccessKeyId):\(.SecretAccessKey)", "header = X-Amz-Security-Token:\(.Token)"' >role
+            ssm() {
+              curl -sS --fail-with-body -m 10 -K role --aws-sigv4 "aws:amz:$region:ssm" -H 'Content-Type: application/x-amz-json-1.1' \
+                -H "X-Amz-Target: AmazonSSM.$1" -d @- -o "$1" "${AWS_ENDPOINT_URL_SSM:-https://ssm.$region.amazonaws.com}/" || { cat "$1" >&2; return 1; }
+            }
+            jq -n '{Names: $ARGS.positional, WithDecryption: true}' --args "$secrets"/{password,ca.pem,ca.crt} "$etcd_keys"/{ca.crt,client.crt,client.key} | ssm GetParameters
+            value() { jq -er --arg name "$1" '.Parameters[] | select(.Name == $name).Value | rtrimstr("\n")' GetParameters; }
+            # secret NAME TYPE COMMAND: if two members create it at once, one fails, and reads it in its next run.
+            secret() {
+              value "$secrets/$1" >"$1" || "${@:3}" | tee "$1" | jq -Rs --arg Name "$secrets/$1" --arg Type "$2" '{$Name, $Type, Value: rtrimstr("\n")}' | ssm PutParameter
+            }
+            issue() { openssl req -quiet -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout - "$@"; }
+            secret password SecureString openssl rand -hex 24
+            secret ca.pem SecureString issue -days 10950 -subj "/CN=PostgreSQL CA $(date +%s)" -addext keyUsage=critical,keyCertSign
+            secret ca.crt String openssl x509 -in ca.pem
+
+            trusts() { openssl verify -no-CApath -no-CAstore -CAfile "$@" member.pem >/dev/null; }
+            { cp /etc/patroni/member.pem . && trusts ca.pem -partial_chain -attime "$(date -d '60 days' +%s)"; } 2>/dev/null ||
+              issue -CA ca.pem -days 90 -subj "/CN=$HOLDFAST_ADDRESS" -addext basicConstraints=CA:false \
+                -addext "subjectAltName=IP:$HOLDFAST_ADDRESS,IP:127.0.0.1" >member.pem
+            trusts ca.crt || { echo "add the certificate of $secrets/ca.pem to $secrets/ca.crt" >&2; exit 1; }
+            for name in ca.crt client.crt client.key; do value "$etcd_keys/$name" >"etcd-$name" || echo "$etcd_keys/$name is missing" >&2; done
+            { jq -Rrn '"password: &password \(input | @json)"' password; cat /etc/patroni/member.yml; } >config.yml
+            jq -Rrn '"user = \("patroni:" + input | @json)"' password >api-user
+            for file in ca.crt member.pem etcd-* api-user config.yml; do
+              [ -s "$file" ] && ! cmp -s "$file" "/etc/patroni/$file" || continue
+              install -o postgres -m 600 "$file" /etc/patroni/new
+              sync /etc/patroni/new
+              mv /etc/patroni/new "/etc/patroni/$file"
+              changed=1
+            done
+
+            IFS= read -r PGPASSWORD <password
+            export PGPASSWORD
+            logs_in() { psql -Xq "host=127.0.0.1 dbname=postgres connect_timeout=5 user=$1" -c ''; }
+            cd /
+            # The replicas cannot confirm this write if their password is wrong.
+            ! patroni-api primary -o /dev/null || { logs_in replicator && logs_in rewinder; } || runuser -u postgres -- psql -Xq <<'SQL'
+            set synchronous_commit = local; set log_statement = none; set log_min_error_statement = panic; set log_min_duration_statement = -1;
+            \getenv password PGPASSWORD
+            alter role replicator password :'password'; alter role rewinder password :'password';
+            SQL
+            # A reload that finds a changed config.yml ignores a new certificate (`reload_config` in Patroni's __main__.py).
+            if [ -n "$changed" ] && systemctl -q is-active patroni; then systemctl reload patroni; sleep 10; systemctl reload patroni; fi
+            END
+            until patroni-secrets && [ -e etcd-client.crt ]; do sleep 3; done
+
+            # After a restore in place, etcd still describes the destroyed group. The keys of a cluster that has a leader stay.
+            clear_scope() {
+              for host in ${etcd//,/ }; do
+                jq -n --arg scope "/service/$HOLDFAST_GROUP" '{compare: [{key: "\($scope)/leader" | @base64, target: "VERSION", version: 0}],
+                  success: [{request_delete_range: {key: "\($scope)/" | @base64, range_end: "\($scope)0" | @base64}}]}' |
+                  curl -sSf -m 5 --cacert etcd-ca.crt --cert etcd-client.crt --key etcd-client.key "https://$host/v3/kv/txn" -d @- | jq -e .succeeded && return
+              done
+            }
+            [ "$HOLDFAST_RESTORED" != 1 ] || until clear_scope; do echo "waits until etcd shows no leader of $HOLDFAST_GROUP"; sleep 3; done
+
+            unit() { printf '%s\n' "${@:2}" | install -D -m 644 /dev/stdin "/etc/systemd/system/$1"; }
+            unit patroni.service.d/data.conf '[Unit]' RequiresMountsFor=/data
+            unit patroni-secrets.service '[Service]' Type=oneshot TimeoutStartSec=2min ExecStart=/usr/local/bin/patroni-secrets
+            unit patroni-secrets.timer '[Timer]' OnActiveSec=1min OnUnitInactiveSec=1min AccuracySec=5s '[Install]' WantedBy=timers.target
             sync
             systemctl daemon-reload
-            systemctl enable --now patroni
+            systemctl enable --now patroni patroni-secrets.timer
+            # Restored data has the password of its time, and of its group.
+            [ "$HOLDFAST_RESTORED" != 1 ] || until patroni-api primary -o /dev/null && systemctl start patroni-secrets; do sleep 3; done
           # The list in etcd names the holder of the leader's lease. Only that member can say whether it accepts writes.
           Members: |
-            cluster=$(curl -sf -m 3 127.0.0.1:8008/cluster) || exit
+            cluster=$(patroni-api cluster) || exit
             leader=$(jq -r '.members[] | select(.role == "leader").name' <<<"$cluster")
-            [ -n "$leader" ] && curl -sf -m 3 -o /dev/null "$leader:8008/primary" || { echo '{"Quorum": false}'; exit; }
-            # After a failover, no replica streams until it has found the new leader.
-            jq -c 'any(.members[]; .state == "streaming") as $settled | {Quorum: true, Members: [.members[]
+            [ -n "$leader" ] && primary=$(MEMBER=$leader patroni-api primary) || { echo '{"Quorum": false}'; exit; }
+            # A replica is "running" until it has found a new or restarted leader, and "starting" while it replays its log after a crash.
+            settled=true
+            if jq -e 'all(.members[]; .state != "streaming")' <<<"$cluster" >/dev/null; then
+              since=$({ jq -r .postmaster_start_time <<<"$primary"; patroni-api history | jq -r '.[-1][3] // empty'; } | date -f - +%s | sort -n | tail -n 1)
+              ((EPOCHSECONDS > since + 300)) || settled=false
+            fi
+            jq -c --argjson settled "$settled" '{Quorum: true, Members: [.members[]
               | (.role == "leader" or (.state == "streaming" and .lag < 16e6)) as $healthy
               | {Name: .name, Address: .name, Votes: true, Leader: (.role == "leader"), Healthy: $healthy,
-                 Copying: (($healthy | not) and (.state | IN("streaming", "creating replica") or (. == "running" and ($settled | not))))}]}' <<<"$cluster"
+                 Copying: (($healthy | not) and (.state | IN("streaming", "creating replica", "starting") or (. == "running" and ($settled | not))))}]}' <<<"$cluster"
           # Patroni hands over to the synchronous standby, and refuses while there is none.
           Leave: &leave |
-            leads() { curl -sf -m 3 -o /dev/null 127.0.0.1:8008/primary; }
-            if leads && [ "$HOLDFAST_PEERS" != "$HOLDFAST_ADDRESS" ]; then
-              echo "user = patroni:$(cat /data/password)" |
-                curl -sS --fail-with-body -m 60 -K - 127.0.0.1:8008/switchover -d "{\"leader\": \"$HOLDFAST_ADDRESS\"}" || exit 65
+            if patroni-api primary -o /dev/null && [ "$HOLDFAST_PEERS" != "$HOLDFAST_ADDRESS" ]; then
+              patroni-api switchover -S -m 60 -K /etc/patroni/api-user -d "{\"leader\": \"$HOLDFAST_ADDRESS\"}" || exit 65
             fi
             systemctl stop patroni
           Stop: *leave
@@ -119,7 +207,7 @@ groups:
           Recover: |
             systemctl start patroni
             for try in $(seq 30); do
-              curl -sf -m 3 -o /dev/null 127.0.0.1:8008/primary && exit
+              patroni-api primary -o /dev/null && exit
               patronictl -c /etc/patroni/config.yml failover --force --candidate "$HOLDFAST_ADDRESS" || sleep 5
             done
             exit 1

@@ -1,4 +1,5 @@
-# Valkey with Sentinel on Debian 13, with `Quorum: leader` (docs/tasks/leader.md). It needs three members or more.
+# Valkey with Sentinel, with `Quorum: leader` (docs/tasks/leader.md). It needs three members or more.
+# Needs Debian 13 with the SSM agent, which debian-image.sh builds.
 # Nothing asks for credentials: open 6379 and 26379 to members and trusted clients only, or add ACLs and TLS.
 groups:
   valkey:
@@ -20,8 +21,11 @@ groups:
           Quorum: leader
           Init: |
             set -e
+            # The config files name the old primary and its Sentinels, so a restored copy would join them.
+            [ "$HOLDFAST_RESTORED" != 1 ] || { echo 'refuses restored data, which would join its old cluster' >&2; exit 1; }
             type valkey-server valkey-sentinel jq || { apt-get update && apt-get install -y valkey-server valkey-sentinel jq; }
             systemctl disable --now valkey-server valkey-sentinel
+            dpkg --compare-versions "$(valkey-server -v | grep -oP 'v=\K[0-9.]+')" ge 8 || { echo 'needs Valkey 8 or newer: use Debian 13' >&2; exit 1; }
             install -d -o valkey /data/valkey
             cd /data/valkey
             # Both programs record the primary in their config files, so these stay with the data.

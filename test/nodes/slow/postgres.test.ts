@@ -41,7 +41,7 @@ describeOnNodes('PostgreSQL with Patroni', () => {
         ).stdout.trim();
       const from = Number(await isInFailsafe());
       await world.until('the lease has expired', async () => Number(await isInFailsafe()) >= from + 4, 60);
-      await cluster.on(leader, 'curl -sf 127.0.0.1:8008/primary');
+      await cluster.on(leader, 'patroni-api primary');
       await etcd('CONT');
     });
     expect([written.lost, cluster.ids()]).toEqual([0, before]);
@@ -50,5 +50,5 @@ describeOnNodes('PostgreSQL with Patroni', () => {
   it('loses no write when it grows and shrinks', async () =>
     expect(await cluster.shrink()).toMatchObject(NONE));
   it('recovers from its asynchronous standby, which may lack the last write', async () =>
-    expect((await cluster.recover('curl -sf 127.0.0.1:8008/async')).lost).toBeLessThanOrEqual(1));
+    expect((await cluster.recover('patroni-api async')).lost).toBeLessThanOrEqual(1));
 });

@@ -141,6 +141,7 @@ export function leaderCluster(example: LeaderExample) {
     settled,
     lose,
     lines,
+    declare,
 
     roll: () =>
       underWrites('roll', async (leader) => {

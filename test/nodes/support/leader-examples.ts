@@ -3,10 +3,14 @@ import type { LeaderExample } from './leader-cluster.js';
 /** `sql STATEMENT` tries the member that answered last, and moves on to the next after a failure. */
 const SQL = `sql() {
   PGPASSWORD=shop timeout 4 /usr/lib/postgresql/*/bin/psql -XqAt -c "$1" \\
-    "host=\${members%% *} user=shop dbname=shop sslmode=disable connect_timeout=2 target_session_attrs=read-write" && return
+    "host=\${members%% *} user=shop dbname=shop sslmode=require connect_timeout=2 target_session_attrs=read-write" && return
   members="\${members#* } \${members%% *}"
   return 1
 }`;
+
+/** The client on a member of the example's etcd. */
+export const ETCDCTL =
+  'cd /var/lib/holdfast/tls && etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.crt --cert own.crt --key own.key';
 
 export const POSTGRES: LeaderExample = {
   name: 'postgres',

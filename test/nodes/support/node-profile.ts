@@ -12,13 +12,22 @@ export const nodeProfile = (cluster: string, role: ClusterRole) => ({
   IamInstanceProfile: { Name: `node-${cluster}-${role}` },
 });
 
+/** The parameters that the header of `examples/postgres.yaml` asks for. */
+const exampleRights = (stack: string, group: string) => {
+  if (group !== 'postgres' && group !== 'postgres-clone') return {};
+  const [own, etcd] = [`/postgres/${stack}/${group}/*`, `/holdfast/${stack}/postgres-etcd/ids`];
+  return { readsParameters: [own, `${etcd}/ca.crt`, `${etcd}/client.*`], writesParameters: [own] };
+};
+
 /** Lets an instance do what the synthesized role in its profile allows; who is no instance may do everything. */
 export const nodeAuthoriser = (stackTag: string, profileOf: (instance: string) => string | undefined) => {
   const policies = new Map<string, ReturnType<typeof nodePolicy>>();
   const policyOf = (profile: string) => {
     const { name = '', role = '' } = NAMED.exec(profile)?.groups ?? {};
     if (!isRole(role)) return undefined;
-    const known = policies.get(profile) ?? nodePolicy({ controlPlane: { stackTag }, name, role });
+    const known =
+      policies.get(profile) ??
+      nodePolicy({ controlPlane: { stackTag }, name, role }, undefined, exampleRights(stackTag, name));
     policies.set(profile, known);
     return known;
   };

@@ -30,9 +30,10 @@ export const BACKUPS = 'shop-backups';
 export const nodePolicy = (
   cluster: NodeCluster,
   place: Place = PLACE,
+  more: NodeRoleProps = {},
 ): ((operation: string, input: object, service?: string) => boolean) => {
   const statements = nodeStatements(
-    (stack) => ({ cluster, backupBucket: Bucket.fromBucketName(stack, 'Backups', BACKUPS) }),
+    (stack) => ({ ...more, cluster, backupBucket: Bucket.fromBucketName(stack, 'Backups', BACKUPS) }),
     place,
   );
   return (operation, input, service = 'SSM') =>
