@@ -11,10 +11,10 @@ import { STUCK_STORIES } from './stuck-stories.js';
 const web = (ImageId = 'ami-0abc', Updating: Json = {}) =>
   cattle(ID, 2, { run: { ImageId }, properties: { Updating } });
 
-const withVolume = (ImageId: string) =>
+const withVolume = (ImageId: string, VolumeSize = 10) =>
   pets(ID, ['one'], {
     run: { ImageId },
-    instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 10 } } } },
+    instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize } } } },
   });
 
 const LOAD = { namespace: 'App', metric: 'Sessions', dimensions: {} };
@@ -188,6 +188,17 @@ export const GROUP_STORIES: Stories<GroupCause> = {
     event: 'group.tags-refused',
     staysConverged: true,
     steps: ['edit Tags', 'account tag-policy'],
+  },
+  'volume-change-refused': {
+    group: withVolume('ami-0abc'),
+    begin: async (world) => {
+      const volume = refusing(world, 'ModifyVolume', 'UnauthorizedOperation');
+      await world.commit(withVolume('ami-0abc', 20));
+      return { account: { volume } };
+    },
+    shows: 'from 10 GiB gp3 to 20 GiB gp3: UnauthorizedOperation',
+    staysConverged: true,
+    steps: ['account volume', 'edit Instance.Properties.Volumes.data.Ebs', 'wait'],
   },
   'at-maximum': {
     group: scaling(),

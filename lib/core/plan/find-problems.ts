@@ -11,6 +11,7 @@ import { addressKey } from './launch/address-holder.js';
 import { launchesFailing, launchOptionFailing } from './launch/launch-problems.js';
 import { duplicatesIn } from './launch/never-listed.js';
 import { noVerdict } from './patience.js';
+import { volumeChangeRefused } from './plan-volumes.js';
 import { majorityOf } from './quorum.js';
 import { cannotReplace } from './remove/launch-check.js';
 import { retainedProblem } from './remove/retention-limit.js';
@@ -125,6 +126,7 @@ const FINDERS: readonly Finder[] = [
   noVerdict,
   zoneProblem,
   churnProblem,
+  volumeChangeRefused,
   instanceStopped,
   retainedProblem,
   neverListed,

@@ -2,6 +2,7 @@ import type { LogicalId } from '../base/ids.js';
 import { wasLaunchedForVolumes } from '../group/unwatch-memory.js';
 import { isStaying } from '../member/standing.js';
 import type { VolumeAction } from '../plan.js';
+import type { Problem } from '../state/problem.js';
 import type { DeclaredVolume, VolumeDescription, VolumeRecord, VolumeShape } from '../volumes/volume.js';
 import { deferred, type Wait, wait } from '../wait.js';
 import type { Situation } from './situation.js';
@@ -27,16 +28,46 @@ export const planVolumes = (
     if (to === undefined || !situation.declared.has(record.slot)) continue;
     const { id, slot, name, unchangedUntil } = record;
     const reason = `${slot} "${name}": ${shapeText(volume)} to ${shapeText(to)}`;
-    if (unchangedUntil !== undefined && !situation.now.reached(unchangedUntil.at))
+    const isCurrent = (unchangedUntil?.refused ?? situation.revision.number) === situation.revision.number;
+    if (unchangedUntil !== undefined && isCurrent && !situation.now.reached(unchangedUntil.at))
       waits.push(
         wait(
           { kind: 'volume', cause: 'volume-change', count: 1, what: `change ${id}` },
-          deferred('volume-cooldown', unchangedUntil.reason, { until: unchangedUntil.at, volumes: [id] }),
+          deferred(
+            unchangedUntil.refused === undefined ? 'volume-cooldown' : 'volume-refused',
+            unchangedUntil.reason,
+            { until: unchangedUntil.at, volumes: [id] },
+          ),
         ),
       );
     else volumes.push({ kind: 'change', slot, name, volume: id, to, reason });
   }
   return { volumes, waits };
+};
+
+/** Warns of the volumes that differ from their declaration because EC2 has refused their last change. */
+export const volumeChangeRefused = (situation: Situation): Problem | undefined => {
+  const [first, ...others] = (situation.group.volumes ?? []).flatMap((record) => {
+    const { unchangedUntil: refusal } = record;
+    if (refusal?.refused === undefined || !situation.declared.has(record.slot)) return [];
+    const volume = situation.observed.volumes?.find(({ id }) => id === record.id);
+    const declared = declaredAs(situation, record);
+    const to = volume && declared && growthOf(declared, volume);
+    return to ? { ...record, refusal, change: `from ${shapeText(volume)} to ${shapeText(to)}` } : [];
+  });
+  if (first === undefined) return undefined;
+  const { id, slot, name, change, refusal } = first;
+  const more = others.length === 0 ? '' : `; ${others.length} more like it`;
+  return {
+    name: 'volume change refused',
+    why: `EC2 refuses to change ${id} (${slot} "${name}") ${change}: ${refusal.reason}${more}`,
+    cause: {
+      kind: 'volume-change-refused',
+      resource: id,
+      key: `Instance.Properties.Volumes.${name}.Ebs`,
+      retryAt: refusal.at,
+    },
+  };
 };
 
 /** The volume's declaration in the declared revision, or else in an earlier revision that pets are launched from. */

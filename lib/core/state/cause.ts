@@ -94,6 +94,7 @@ export type GroupCause =
   | 'awaiting-approval'
   | 'rolled-back'
   | 'tags-refused'
+  | 'volume-change-refused'
   | 'load-unknown'
   | 'period-too-long'
   | 'at-maximum'

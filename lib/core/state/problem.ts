@@ -71,6 +71,7 @@ const PROBLEMS = {
   'cannot replace': { cause: 'launch-refused', level: 'warning', event: 'group.cannot-replace' },
   'launch option failing': { cause: 'launch-refused', level: 'warning' },
   'tags refused': { cause: 'tags-refused', level: 'warning', event: 'group.tags-refused' },
+  'volume change refused': { cause: 'volume-change-refused', level: 'warning' },
   'rolled back': { cause: 'rolled-back', level: 'warning' },
   'certificate expiring': { cause: 'certificate-expiring', level: 'warning' },
   'backup late': { cause: 'backup-failing', level: 'warning' },

@@ -202,7 +202,7 @@ const lists = (claims: Claims, terminations: number) => {
     ],
     volumes: many(volumes - ordered, (n) => ({
       ...{ ...place(n), id: volume(n), letter: 'p', blank: true, current: true },
-      unchangedUntil: { at, reason: text },
+      unchangedUntil: { at, reason: text, refused: 99_999 },
     })),
     volumeOrders: many(ordered, (n) => ({
       ...{ ...place(volumes - n), id: uuid(n), request: hash(n), filled: true, notAfter: at, reason: text },

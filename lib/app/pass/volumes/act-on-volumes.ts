@@ -1,7 +1,7 @@
 import type { InstanceId, VolumeId } from '../../../core/base/ids.js';
 import type { EventName } from '../../../core/group/group-event.js';
 import type { Plan, VolumeAction } from '../../../core/plan.js';
-import type { VolumeDescription } from '../../../core/volumes/volume.js';
+import type { VolumeDescription, VolumeRecord } from '../../../core/volumes/volume.js';
 import type { VolumeOutcome } from '../../../ports/volumes.js';
 import { hasTimeFor, type PassState, publishEvent, saveEvents, saveGroup } from '../pass-state.js';
 import { saveDisks } from './look-at-volumes.js';
@@ -63,19 +63,27 @@ const change = async (state: PassState, action: Change): Promise<void> => {
   if (outcome.kind === 'later') return;
   const now = state.runtime.clock.now();
   if (outcome.kind === 'taken') {
-    await wait(state, volume, now + CHANGING_MS, 'EC2 is changing it');
+    await wait(state, volume, { at: now + CHANGING_MS, reason: 'EC2 is changing it' });
     return publishVolumeEvent(state, 'volume.changed', action, `${volume} (${action.reason})`);
   }
-  await wait(state, volume, now + REFUSED_CHANGE_MS, outcome.reason);
+  await wait(state, volume, {
+    at: now + REFUSED_CHANGE_MS,
+    reason: outcome.reason,
+    refused: state.revision.number,
+  });
   await publishVolumeEvent(state, 'volume.failed', action, `${volume} (${action.reason}): ${outcome.reason}`);
 };
 
-const wait = (state: PassState, id: VolumeId, at: number, reason: string): Promise<void> =>
+const wait = (
+  state: PassState,
+  id: VolumeId,
+  unchangedUntil: VolumeRecord['unchangedUntil'],
+): Promise<void> =>
   saveGroup(
     state,
     {
       volumes: (state.group.volumes ?? []).map((volume) =>
-        volume.id === id ? { ...volume, unchangedUntil: { at, reason } } : volume,
+        volume.id === id ? { ...volume, unchangedUntil } : volume,
       ),
     },
     false,

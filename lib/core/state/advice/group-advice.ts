@@ -71,6 +71,18 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
       'allow the tags in the policy that denies them, or remove tags of others from a resource that has 50',
     ),
   ],
+  'volume-change-refused': (it) => [
+    change(
+      'volume',
+      "if EC2's error names a policy or a quota, allow Holdfast's role ec2:ModifyVolume or raise the quota",
+    ),
+    edit(
+      it,
+      it.key ?? 'Instance.Properties.Volumes',
+      'if it names a value, correct that; a new revision is tried at once',
+    ),
+    waitForRetry(it),
+  ],
   'load-unknown': (it) => [
     change('metric', `restore the ${it.resource}, or Holdfast's permission to read it`),
     edit(
