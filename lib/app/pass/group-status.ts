@@ -24,6 +24,7 @@ import { worstFirst } from '../../core/state/problem.js';
 import { storedWaits } from '../../core/state/stored-waits.js';
 import { SWEEP_MS } from '../../ports/outbox.js';
 import { asksNodes } from '../health/ask-flavor.js';
+import { undecidedDigest } from '../health/undecided.js';
 import { withWarmUps } from '../load/forecast-group.js';
 import { limitsInForce } from '../window/limits-in-force.js';
 import { certificateStatus } from './cluster/certificate-status.js';
@@ -40,6 +41,7 @@ export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupSt
   const instancePlugin = instancePluginOf(state.revision.spec);
   const since = plan.divergence > 0 ? (before.divergentSince ?? now) : undefined;
   const until = plan.divergence === 0 && before.divergentSince !== undefined ? now : before.divergentUntil;
+  const undecided = state.undecided === undefined ? before.undecided : undecidedDigest(state.undecided);
   return {
     revision: state.group.revision,
     declared,
@@ -62,6 +64,7 @@ export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupSt
     ...intentions(state, plan),
     ...balancedBy(state),
     ...heldVolumes(state),
+    ...(undecided && { undecided }),
     ...(state.group.launchCheck?.refusal === undefined ? {} : { rechecksLaunch: true }),
     ...clusterStatus(state),
     ...backupStatus(state, now),

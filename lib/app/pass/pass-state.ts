@@ -45,6 +45,8 @@ export interface PassState {
   /** States of the alarms of the scaling rules. */
   ruleAlarms?: Observation['ruleAlarms'];
   impaired: readonly InstanceId[];
+  /** Absent until this pass has run a health check. */
+  undecided?: Observation['undecided'];
   /** Members whose registration a target group refused in this pass's health check. */
   unregistered?: ReadonlySet<InstanceId> | undefined;
   /** Whether recorded health is as fresh as this observation: this pass or the sweep has just checked it. */

@@ -10,6 +10,7 @@ import { findingOf } from '../../core/state/lasting-problems.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Wake } from '../../ports/outbox.js';
 import { hasHealthyTarget, hasTargetProblem } from '../health/read-target-groups.js';
+import { undecidedDigest } from '../health/undecided.js';
 import type { Seen } from './sources.js';
 import { loadOf } from './sweep-loads.js';
 import { isWarm } from './sweep-provider.js';
@@ -137,7 +138,7 @@ const impairedOf = (
     .filter(
       ({ id, state }) =>
         amiss.has(id) ||
-        status?.value?.has(id) ||
+        (status?.value?.has(id) && !status.value.undecided?.has(id)) ||
         (state === 'running' && sights.some((sight) => hasTargetProblem(sight, id))),
     )
     .map(({ id }) => id);
@@ -149,6 +150,7 @@ const impairedOf = (
  */
 const isChanged = (run: SweepRun, group: GroupSummary, seen: Seen): boolean => {
   const { status, targets, nodes } = seen;
+  if (hasUndecidedChanged(group, seen)) return true;
   const impaired = impairedOf(group, seen);
   if (impaired.some((id) => !group.impaired.includes(id))) return true;
   if ([status, targets].some((it) => (it === undefined ? isProbeTime(run) : it.unread))) return false;
@@ -156,4 +158,14 @@ const isChanged = (run: SweepRun, group: GroupSummary, seen: Seen): boolean => {
   return group.status.asksNodes === undefined
     ? recovered.length > 0 && (status?.value ?? targets?.value) !== undefined
     : recovered.some((id) => nodes?.value?.healthy.has(id));
+};
+
+/** Members with insufficient data are compared apart from the impaired ones, so that their failure is a change too. */
+const hasUndecidedChanged = ({ status, foreign }: GroupSummary, seen: Seen): boolean => {
+  const undecided = seen.status?.value?.undecided;
+  if (undecided === undefined || status.asksNodes !== undefined) return false;
+  const own = (seen.instances?.value ?? []).filter(
+    (it) => undecided.has(it.id) && !isWarm(it) && !foreign.includes(it.id),
+  );
+  return undecidedDigest(own.map(({ id }) => id)) !== status.undecided;
 };

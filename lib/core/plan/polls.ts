@@ -79,7 +79,7 @@ const memberPollMs = (situation: Situation, entry: Classified): number | undefin
     case 'unhealthy':
       return entry.pastGrace ? SLOW_LOOK_MS : undefined;
     case 'unknown':
-      return SLOW_LOOK_MS;
+      return observed.undecided?.has(member.id) ? undefined : SLOW_LOOK_MS;
     case 'ending':
       if (spec.allocation.kind === 'logicalIds') return ORDER_LOOK_MS;
       // The pass at the group's turn updates this record too.

@@ -124,6 +124,7 @@ export const checkAllHealth = async (state: PassState): Promise<void> => {
   await publishEvents(state.runtime, probed.events);
   state.records = [...probed.records, ...state.records.filter((record) => !isAsked(record))];
   state.impaired = probed.impaired;
+  state.undecided = probed.undecided;
   state.unregistered = probed.unregistered;
   state.notes = probed.notes;
   state.certificates = probed.certificates;

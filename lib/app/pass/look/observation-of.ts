@@ -36,6 +36,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
     ...(window === undefined ? {} : { window }),
     ...(limits === undefined ? {} : { limits }),
     totals: state.load,
+    ...(state.undecided?.size ? { undecided: state.undecided } : {}),
     ...(checksLaunches(runtime, revision) ? { launchCheck: state.launchChecked ? 'done' : 'possible' } : {}),
     ...(state.ruleAlarms === undefined ? {} : { ruleAlarms: state.ruleAlarms }),
     ...(state.cluster === undefined ? {} : { cluster: state.cluster }),
