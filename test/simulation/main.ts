@@ -47,6 +47,7 @@ const { values } = parseArgs({
     mixed: { type: 'boolean', default: false },
     account: { type: 'boolean', default: false },
     poked: { type: 'boolean', default: false },
+    long: { type: 'boolean', default: false },
     keys: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
     help: { type: 'boolean', short: 'h', default: false },
@@ -54,7 +55,7 @@ const { values } = parseArgs({
 });
 
 const series =
-  (['account', 'mixed', 'crowded', 'poked', 'keys'] as const).find((name) => values[name]) ?? 'plain';
+  (['account', 'mixed', 'crowded', 'poked', 'keys', 'long'] as const).find((name) => values[name]) ?? 'plain';
 const chosenStory = SERIES[series];
 const COMMAND = `npm run simulate --${series === 'plain' ? '' : ` --${series}`}`;
 
@@ -121,6 +122,8 @@ const OWN_SERIES: Readonly<Record<string, string>> = {
   unsigned: 'keys',
   fallback: 'keys',
   outage: 'keys',
+  rest: 'long',
+  losses: 'long',
 };
 
 const MOST_FAILED = 10;

@@ -1,6 +1,7 @@
 import { accountStoryOf } from './account.js';
 import { crowdedStoryOf } from './crowded.js';
 import { keysStoryOf } from './keys/index.js';
+import { longStoryOf } from './long.js';
 import { mixedStoryOf } from './mixed.js';
 import { storyOf } from './plain.js';
 import { pokedStoryOf } from './poked.js';
@@ -14,6 +15,7 @@ export const SERIES = {
   account: (seed: number) => premiseStory(seed) ?? accountStoryOf(seed),
   poked: pokedStoryOf,
   keys: keysStoryOf,
+  long: longStoryOf,
 } as const;
 
 export type Series = keyof typeof SERIES;

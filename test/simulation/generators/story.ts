@@ -185,6 +185,13 @@ export type Hazard =
       readonly how: 'impair' | 'silence';
       readonly ms: number;
     }
+  /** For this long, each new instance is terminated, fails or halts when it has run for `ageMs`. */
+  | {
+      readonly do: 'end-young';
+      readonly how: 'terminate' | 'impair' | 'shutDown';
+      readonly ageMs: number;
+      readonly ms: number;
+    }
   /** For this long, EC2 reclaims new Spot instances during their boot, or new instances answer no command. */
   | { readonly do: 'reclaim-boots' | 'cut-off-launches'; readonly ms: number };
 
@@ -227,6 +234,8 @@ export interface Story {
   readonly changesAccount?: true;
   /** Idle groups are woken without a reason, and the law `poke` is checked. */
   readonly pokes?: true;
+  /** The groups are left alone for two hours after the faults, and the rule `rest` is checked. */
+  readonly rests?: true;
   /** The control planes have `signers`, and nobody signs. */
   readonly needsSignatures?: true;
   readonly steps: readonly Step[];

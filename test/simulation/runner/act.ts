@@ -16,6 +16,7 @@ import type { SimulatedWorld } from './world.js';
 export const act = (world: SimulatedWorld, action: Action): void => {
   world.note(`> ${JSON.stringify(action)}`);
   world.stepsDone += 1;
+  world.truth.steppedAt = world.clock.now();
   // The step may end a state that began after the last observation.
   world.truth.look();
   if (canFailRollout(action, world.story)) world.trouble.isHarmed = true;
@@ -95,6 +96,7 @@ const perform = (world: SimulatedWorld, action: Action): void => {
     case 'set-load':
     case 'set-alarm':
     case 'fail-zone':
+    case 'end-young':
     case 'reclaim-boots':
     case 'cut-off-launches':
       raise(world, action);

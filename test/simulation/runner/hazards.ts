@@ -42,6 +42,13 @@ export const raise = (world: SimulatedWorld, hazard: Hazard): void => {
       ec2.onBoot((sight) => void clock.at(clock.now() + 1, () => fail(sight)));
       return;
     }
+    case 'end-young':
+      ec2.onBoot(({ id }) => {
+        clock.at(clock.now() + hazard.ageMs, () => {
+          if (lasts() && isRunning(id)) ec2.others[hazard.how](id);
+        });
+      });
+      return;
     case 'reclaim-boots':
       faults.add({ kind: 'slow-boot', ms: RECLAIMED_BOOT_MS, forMs: hazard.ms });
       ec2.books.onChange(({ id }, before) => {

@@ -13,6 +13,7 @@ import type { SimulatedWorld } from '../runner/world.js';
 import { allowanceInForce, propertiesOf, sizesForLoad } from './budget.js';
 import { checkJointCommits } from './commit-witness.js';
 import { missingExtras } from './node-witness.js';
+import { checkRest } from './rest-witness.js';
 import { checkHistory, whyDown } from './revision-witness.js';
 import { currentLoad, followsSignals } from './signal-witness.js';
 import { SKEW_MS } from './trouble.js';
@@ -53,6 +54,7 @@ export const close = async (world: SimulatedWorld): Promise<void> => {
   checkJointCommits(world);
   findChecksAgain(world);
   restoreVolumes(world);
+  if (story.rests) await checkRest(world);
   for (const command of closingCommands(world))
     await insist(
       world,
@@ -266,6 +268,7 @@ const insist = async (
   for (let tries = 0; tries < 10; tries += 1) {
     let answer: string | undefined;
     world.stepsDone += 1;
+    world.truth.steppedAt = clock.now();
     void clock
       .run(() => world.ask(plane, method, params, world.story.needsSignatures && 'template'), 'user')
       .then((response) => {

@@ -92,10 +92,10 @@ const checkCounts = (described: Described, say: Say): void => {
   }
   if (view.Spot !== undefined && view.Instances.every(({ Bucket }) => Bucket === 'healthy')) {
     const spot = members.filter(({ id }) => truth.isSpot(id)).length;
-    // A standby that has just run out changes the count before any pass has stored it.
+    // A standby that has just run out changes the count before any pass has stored it. Its timer is left to the next sweep.
     const isWrong = view.Spot.Instances !== spot;
     say(
-      lasted('Spot count', isWrong) < DESCRIBE_MS,
+      lasted('Spot count', isWrong) <= 2 * DESCRIBE_MS,
       () => `${view.Spot?.Instances} are called Spot, ${spot} are`,
     );
   }

@@ -9,8 +9,8 @@ export class Exceptions {
   readonly unprepared = new Set<string>();
   /** Members that were never healthy, and failed the last check of their rollout. A commit does not put them in service. */
   readonly failedOwnCheck = new Set<string>();
-  /** Members that were ever in standby, in an evacuated or failing zone, or named while silent. Their stand-ins may be launched after they are back. */
-  readonly stoodBy = new Set<string>();
+  /** When each member was last in standby, in an evacuated or failing zone, or named while silent. A stand-in that was ordered by then may still be launched. */
+  readonly stoodBy = new Map<string, number>();
   /** Warm members whose termination was ordered while their start was open. They do not count against the ceiling. */
   readonly overruled = new Set<string>();
   /** Members whose destroy order was blocked when a launch was ordered. Some of them do not count against the ceiling. */

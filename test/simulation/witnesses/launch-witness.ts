@@ -7,6 +7,7 @@ import type { Checks } from './checks.js';
 import { returnsWithData } from './kept-witness.js';
 import { SKEW_MS } from './trouble.js';
 import { isUnordered, type Truth } from './truth.js';
+import { witnessSurplus } from './young-witness.js';
 
 interface Parts extends Checks {
   readonly cloud: LocalCloud;
@@ -22,10 +23,12 @@ const YOUNG_MS = 20_000;
 
 /** Checks every instance at the moment at which EC2 launches it. */
 export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Parts): void => {
+  /** A freeze keeps an order open for longer. */
+  const earliestOrder = (orderedAt = Number.POSITIVE_INFINITY): number =>
+    Math.min(cloud.clock.now() - ORDERED_MS, orderedAt - SKEW_MS);
   /** The declarations since the oldest order that may still be open. */
-  const declaredOf = (plane: Plane, group: string, orderedAt = Number.POSITIVE_INFINITY): readonly Json[] => {
-    // A freeze keeps an order open for longer.
-    const from = Math.min(cloud.clock.now() - ORDERED_MS, orderedAt - SKEW_MS);
+  const declaredOf = (plane: Plane, group: string, orderedAt?: number): readonly Json[] => {
+    const from = earliestOrder(orderedAt);
     const history = plane.table.groups.get(group)?.history ?? [];
     const inForce = history.filter((_, index) => (history[index - 1]?.at ?? Number.POSITIVE_INFINITY) > from);
     return inForce.flatMap(
@@ -40,12 +43,13 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
       .filter(({ launchedAt }) => launchedAt > cloud.clock.now() - ORDERED_MS / 2)
       .filter(({ id, endedBy }) => endedBy === 'api' && !truth.leaving.has(id))
       .filter(({ launchedAt, endedAt = launchedAt }) => endedAt - launchedAt < YOUNG_MS).length;
+  const checkSurplus = witnessSurplus(truth, { check, skip });
   cloud.ec2.books.onChange((entry, before) => {
     if (before === undefined || before.state !== entry.state)
       note(
         `EC2 ${entry.id} ${entry.tagsAtLaunch['infrakit.group'] ?? '-'} ${entry.state} ${entry.endedBy ?? ''}`,
       );
-    if (before !== undefined || isUnordered(entry)) return;
+    if (isUnordered(entry)) return;
     const {
       'holdfast.stack': stack,
       'infrakit.group': group = '',
@@ -53,6 +57,10 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
     } = entry.tagsAtLaunch;
     const plane = Object.values(planes).find((it) => it.stack === stack);
     if (plane === undefined) return;
+    if (before?.endedAt === undefined && entry.endedAt !== undefined)
+      for (const properties of declaredOf(plane, group).slice(0, 1))
+        checkSurplus(entry, plane.stack, group, properties);
+    if (before !== undefined) return;
     const name = `${stack} "${group}"`;
     const order = plane.table.groups
       .get(group)
@@ -85,7 +93,11 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
       .filter(({ tags }) => !returns || isStillDeclared(tags['infrakit.logical_id'] ?? ''))
       .filter(
         ({ id }) =>
-          slot !== undefined || !(truth.exceptions.stoodBy.has(id) || truth.isBackWithin(id, ORDERED_MS)),
+          slot !== undefined ||
+          !(
+            (truth.exceptions.stoodBy.get(id) ?? 0) >= earliestOrder(order?.at) ||
+            truth.isBackWithin(id, ORDERED_MS)
+          ),
       );
     // Cattle that EC2 refuses to terminate get a limited number of stand-ins.
     const refused = there.filter(({ id }) => slot === undefined && truth.exceptions.refused.has(id));

@@ -80,7 +80,7 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
   const noteLeaving = (group: GroupRecord) => {
     const isLeaving = isLeavingZone(group, parts.now());
     for (const sight of truth.members(stack, group.id))
-      if (isLeaving(sight)) exceptions.stoodBy.add(sight.id);
+      if (isLeaving(sight)) exceptions.stoodBy.set(sight.id, parts.now());
   };
 
   const checkOrders = (before: GroupRecord, orders: readonly Order[]) => {
@@ -201,9 +201,10 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       if (before !== undefined) checkCommit(parts, before, after);
       // The write that begins a standby also orders its stand-in.
       const { aside = [] } = after;
-      for (const { instance, since } of aside) if (since !== undefined) exceptions.stoodBy.add(instance);
+      for (const { instance, since } of aside)
+        if (since !== undefined) exceptions.stoodBy.set(instance, parts.now());
       if (after.evacuations !== undefined) noteLeaving(after);
-      for (const id of namedSilent(parts, after)) exceptions.stoodBy.add(id);
+      for (const id of namedSilent(parts, after)) exceptions.stoodBy.set(id, parts.now());
       if (before !== undefined && change.orders !== undefined)
         checkOrders({ ...before, aside }, after.orders);
       if (change.status !== undefined && guard.wake !== undefined) checkDeadlines(after, parts.now(), parts);
@@ -286,10 +287,8 @@ const checkLaunches = (
     )
       truth.exceptions.drained.add(it.instance);
   const standing = places === undefined ? standingBy(group, parts.now() - PLANNED_MS) : new Set<string>();
-  const failing = added.some(({ reason }) => / failing in /.test(reason))
-    ? inFailingZone(parts, group)
-    : new Set<string>();
-  for (const id of failing) truth.exceptions.stoodBy.add(id);
+  const failing = inFailingZone(parts, group);
+  for (const id of failing) truth.exceptions.stoodBy.set(id, parts.now());
   const returns = added.every((order) => 'slot' in order && returnsWithData(group, order.slot));
   const live = truth
     .takingRoom(stack, group.id, places)

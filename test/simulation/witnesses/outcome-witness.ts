@@ -12,6 +12,7 @@ import { checkLoad } from './load-witness.js';
 import { checkBlame, checkUntried, noteLastGood } from './revision-witness.js';
 import type { Trouble } from './trouble.js';
 import type { Truth } from './truth.js';
+import { checkLosses } from './young-witness.js';
 import { checkStandIns } from './zone-witness.js';
 
 interface Parts extends Checks {
@@ -63,6 +64,7 @@ export const witnessOutcomes = ({ planes, story, faults, ...parts }: Parts): (()
         checkUntried(described);
         checkBlame(described);
         checkLoad(described);
+        checkLosses(described);
         if (failsZone) checkStandIns(described, faults.list().length > 0);
         if (story.changesAccount)
           checkHealing(

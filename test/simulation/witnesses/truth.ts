@@ -46,8 +46,13 @@ export class Truth {
   /** When a user last asked for an emergency, and when a node was last told to make a backup. */
   emergencyAt = Number.NEGATIVE_INFINITY;
   backedUpAt = Number.NEGATIVE_INFINITY;
+  /** When the story took its last step. */
+  steppedAt = Number.NEGATIVE_INFINITY;
+  /** When each instance was last seen out of service after it had been in service. */
+  readonly #failedAt = new Map<string, number>();
   readonly #software: SoftwareCheck;
-  readonly #served = new Set<string>();
+  /** When each instance was first in service. */
+  readonly #servedAt = new Map<string, number>();
   /** When members that were stopped, and not warm, were started again. */
   readonly #startedAt = new Map<string, number>();
   /** Groups whose members form a cluster. */
@@ -89,7 +94,7 @@ export class Truth {
     const since = this.#cloud.clock.now() - blindMs;
     return this.#cloud.ec2.instances().filter(({ id, tags }) => {
       const endedAt = this.exceptions.unheard.get(id) ?? Number.NEGATIVE_INFINITY;
-      return endedAt >= since && this.#served.has(id) && this.#isOurs(id, stack, group, tags);
+      return endedAt >= since && this.#servedAt.has(id) && this.#isOurs(id, stack, group, tags);
     });
   }
 
@@ -106,7 +111,9 @@ export class Truth {
 
   #note(sight: InstanceSight, clusters = this.#clusters()): void {
     const available = this.#isAvailable(sight, clusters);
-    if (available) this.#served.add(sight.id);
+    if (available) this.#servedAt.set(sight.id, this.#servedAt.get(sight.id) ?? this.#cloud.clock.now());
+    else if (this.#servedAt.has(sight.id) && LIVE.has(sight.state))
+      this.#failedAt.set(sight.id, this.#cloud.clock.now());
     if (this.#since.get(sight.id)?.available !== available)
       this.#since.set(sight.id, { available, at: this.#cloud.clock.now() });
   }
@@ -272,7 +279,19 @@ export class Truth {
 
   /** Whether the instance was ever in service. */
   wasAvailable(id: string): boolean {
-    return this.#served.has(id);
+    return this.#servedAt.has(id);
+  }
+
+  /** Whether the instance was in service at the last observation. */
+  wasLastAvailable(id: string): boolean {
+    return this.#since.get(id)?.available === true;
+  }
+
+  /** When the instance last failed: it was out of service after it had been in service, or after its grace. */
+  failedAt({ id, launchedAt, endedAt = this.#cloud.clock.now() }: BookEntry, graceMs: number): number {
+    this.lookAt(id);
+    const bootedAt = this.#servedAt.get(id) ?? endedAt;
+    return this.#failedAt.get(id) ?? (bootedAt - launchedAt >= graceMs ? bootedAt : Number.NEGATIVE_INFINITY);
   }
 
   /** The number of instances that an order has ever launched. */

@@ -1,50 +1,49 @@
+import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { BookEntry } from '../../../lib/local/ec2/ground-truth.js';
 import { allowanceOf, highestCeiling, propertiesOf } from './budget.js';
 import { type Described, NOTICED_MS } from './described.js';
 import type { OrderWitnessParts } from './order-witness.js';
+import { SKEW_MS } from './trouble.js';
 
 /** A repaired member counts for ten minutes, and a plan may be a minute old. */
 const REPAIRED_MS = 11 * 60_000 + 5_000;
 
 /**
- * The cattle that may have a stand-in beyond the maximum size: at least two members have failed or are silent, all in their zone, and a
+ * The cattle that may have a stand-in beyond the maximum size: those of one zone in which at least two have failed or are silent, while a
  * member elsewhere is healthy (docs/internals/protocol/replacement.md#failing-zones).
  */
-export const inFailingZone = ({ table, now }: OrderWitnessParts, group: GroupRecord): ReadonlySet<string> => {
+export const inFailingZone = (
+  { stack, table, truth, health, now, blindMs }: OrderWitnessParts,
+  group: GroupRecord,
+): ReadonlySet<string> => {
   const properties = propertiesOf(table, group);
-  const { Flavor, Repair } = Object(properties);
+  const { Flavor, Repair, Updating } = Object(properties);
   const isCluster = /etcd|zookeeper|swarm\/manager/.test(Flavor?.Plugin ?? '');
   if (allowanceOf(properties).places !== undefined || isCluster || Repair?.Enabled === false)
     return new Set();
-  const records = [...(table.instances.get(group.id)?.values() ?? [])]
-    .map(({ value }) => value)
-    .filter(({ warm, goneAt = now() }) => warm === undefined && now() - goneAt < REPAIRED_MS);
-  const live = records.filter(({ state, goneAt }) => state === 'running' && goneAt === undefined);
-  const failed = records.filter(({ health }) => health !== 'healthy');
-  const hasServed = (it: (typeof records)[number]) =>
-    it.everHealthy && !it.excused && !it.standby && !it.destroyedByUs;
-  const isEvacuated = (zone: string | undefined) => group.evacuations?.some((it) => it.zone === zone);
-  const isOut = ({ id }: { id: string }) =>
-    group.orders.some((it) => 'instance' in it && it.instance === id) ||
-    group.aside?.some((it) => it.instance === id);
-  const fails = (zone: string | undefined) => {
-    const others = live.filter((it) => it.zone !== zone && !isEvacuated(it.zone));
-    return (
-      failed.filter((it) => it.zone === zone).length >= 2 &&
-      others.some(({ health }) => health === 'healthy') &&
-      !others.some(
-        (it) =>
-          it.health === 'unhealthy' &&
-          hasServed(it) &&
-          !isOut(it) &&
-          !it.proving &&
-          !it.leavingBy &&
-          !it.absentSince,
-      )
+  const graceMs =
+    Math.min(
+      ...[Repair?.Grace ?? '10m', Updating?.HealthTimeout ?? '15m'].map((it) => parseDuration(it) ?? 0),
+    ) - SKEW_MS;
+  const isSilent = ({ id, launchedAt }: BookEntry) =>
+    health.unknown.has(id) && now() - launchedAt >= Math.min(graceMs, SILENT_MS - SKEW_MS);
+  // The control plane may not know yet that a member has recovered.
+  const failed = truth
+    .shown(stack, group.id, REPAIRED_MS + blindMs)
+    .filter((it) => isSilent(it) || truth.failedAt(it, graceMs) > (it.endedAt ?? now()) - blindMs);
+  const members = truth.members(stack, group.id);
+  const fails = (zone: string) =>
+    failed.filter((it) => it.zone === zone).length >= 2 &&
+    members.some(
+      (it) => it.zone !== zone && (truth.isAvailable(it.id) || truth.unchangedFor(it.id) <= blindMs),
     );
-  };
-  const members = failed.filter((it) => it.goneAt === undefined && fails(it.zone));
-  return new Set(members.slice(0, highestCeiling(properties)).map(({ id }) => id));
+  const live = failed.filter(({ endedAt }) => endedAt === undefined);
+  const [most = []] = [...new Set(live.map(({ zone }) => zone))]
+    .filter(fails)
+    .map((zone) => live.filter((it) => it.zone === zone))
+    .sort((a, b) => b.length - a.length);
+  return new Set(most.slice(0, highestCeiling(properties)).map(({ id }) => id));
 };
 
 /** Silent members count after two minutes. */
@@ -78,7 +77,10 @@ export const checkStandIns = (described: Described, hasFaults: boolean): void =>
     view.Instances.every(({ UpToDate }) => UpToDate) &&
     [group.destroying, group.aside, group.evacuations].every((list) => !list?.length);
   const isShort =
-    others.length > 0 &&
+    // Only a member that ran when these failed shows that their config works.
+    others.some((it) =>
+      failed.every(({ id }) => it.launchedAt < described.now - truth.unchangedFor(id) - 2 * SKEW_MS),
+    ) &&
     others.every(({ id }) => truth.isAvailable(id)) &&
     members.length - failed.length < view.Declared;
   check(
