@@ -55,7 +55,8 @@ const hadAllocation = (
     getAt(stored, ['Scaling']) === undefined && history.some((it) => it.edited && it.number > entry.number);
   if (allocation.kind === 'size' && lastDocument !== undefined && !isExact)
     return allocation.size === lastDocument.size;
-  return agreeAt(stored, properties, ['Allocation']);
+  // Without any record of the document's allocation, the group keeps its own.
+  return ['scale', 'shrink'].includes(originOf(entry)) || agreeAt(stored, properties, ['Allocation']);
 };
 
 /** Whether a rollback has withdrawn the allocation of the last document. The next document must then be able to set it again. */
