@@ -39,7 +39,7 @@ describe('group wait --for', () => {
     Time: new Date(NOW + seconds * 1000).toISOString(),
     Event,
     Group: 'web',
-    Reason: 'said so',
+    Reason: 'said\nso',
   });
   const events = (all: readonly ReturnType<typeof at>[]) => {
     let looks = 0;
@@ -58,7 +58,7 @@ describe('group wait --for', () => {
   it('exits at the next event of that name, and ignores earlier ones', async () => {
     const told = events([at(-60, 'rollout.paused'), at(2, 'group.converged'), at(4, 'rollout.paused')]);
     const { out, took } = await run('group wait web --for rollout.paused', { answers: told });
-    expect(out).toBe('web: rollout.paused: said so\n');
+    expect(out).toBe('web: rollout.paused: said\\nso\n');
     expect(took).toBe(4000);
     const since = await run('group wait web --for rollout.paused --since 2m', { answers: told });
     expect(since.took).toBe(0);

@@ -113,7 +113,8 @@ async function checkRollouts(plane: Plane, { id, rollout }: GroupRecord): Promis
 async function ceilings(plane: Plane, id: string): Promise<readonly Declared[]> {
   const group = await plane.store.read(groupId(id));
   const declared: Declared[] = [];
-  for (const { specHash, at } of [...(group?.history ?? [])].reverse()) {
+  const history = (group?.history ?? []).toReversed();
+  for (const { specHash, at } of history) {
     const spec = Object(await plane.store.spec(groupId(id), specHash));
     const { Allocation, Flavor, Instance, Repair, Scaling, Spot, Updating, Warm } = Object(spec.properties);
     const size = mostOf(Scaling) ?? Allocation?.Size ?? Allocation?.LogicalIDs?.length ?? 0;
@@ -126,7 +127,11 @@ async function ceilings(plane: Plane, id: string): Promise<readonly Declared[]> 
       kept: keepsData ? Allocation.LogicalIDs : [],
     });
   }
-  return declared;
+  // The sizes of dropped revisions are unknown, so the largest ceiling applies until the next revision on record.
+  const largest = Math.max(...declared.map(({ ceiling }) => ceiling));
+  const precedesGap = (index: number) =>
+    Number(history[index + 1]?.number) - Number(history[index]?.number) > 1;
+  return declared.map((it, index) => (precedesGap(index) ? { ...it, ceiling: largest } : it));
 }
 
 /** A group that has ordered stand-ins for a failing zone may have one more instance for each member that failed there. */

@@ -39,7 +39,32 @@ const pageOf = async (id: string) => {
   return lookAt(target, id, { ...options, selection }).refresh(line, plane.clock.now());
 };
 
+const overview = async () => {
+  const [{ lines }, pictures] = [await groupLister(target)(0), groupPictures(target, 1)];
+  await pictures.renew(lines, new Set(), 0);
+  return lines.map((line) => ({ condition: line.State?.Condition, ...pictures.of(line, 0) }));
+};
+
 describe('the console of a control plane', () => {
+  it('records an edit, and shows in the overview that its rollout waits for a window', async () => {
+    const Updating = { MaintenanceWindows: [{ Cron: '0 2 * * SAT', Duration: '3h' }] };
+    const web = (ImageId: string) => cattle('web', 1, { run: { ImageId }, properties: { Updating } });
+    await plane.api('Group.CommitGroups', { Specs: [web('ami-0abc')] });
+    await until('converged');
+    await act(
+      { target, where: 'local', requestId: () => 'edit' },
+      { kind: 'commit', text: JSON.stringify(web('ami-0def')), edited: true },
+    );
+    await plane.clock.advance(30_000);
+    expect(await overview()).toMatchObject([
+      { condition: 'progressing', waits: [{ why: 'its maintenance window is closed' }] },
+    ]);
+    expect((await pageOf('web')).detail?.rollout?.waitsFor).toBe('its maintenance window is closed');
+    expect((await plane.api('Group.DescribeUpdate', { Spec: web('ami-0abc') })).Plan).toContain(
+      'Undoes the edit',
+    );
+  });
+
   it('shows an evacuation, and draws no instance in the zone afterwards', async () => {
     const [list, pictures] = [groupLister(target), groupPictures(target, 8)];
     const fleet = async () => {
@@ -85,6 +110,12 @@ describe('the console of a control plane', () => {
       },
     });
     expect(rollout?.problem?.next[0]?.command).toBe('holdfast --stack prod group rollback web');
+
+    expect(await overview()).toMatchObject([{ failedMessage: 'Try it' }]);
+    expect((await pageOf('web')).detail?.revisions.map((it) => it.isRollbackTarget)).toEqual([
+      undefined,
+      true,
+    ]);
 
     const acting = { target, where: 'local', requestId: () => 'rollback-1' } as const;
     expect(await act(acting, { kind: 'rollback', group: 'web' })).toMatchObject({ ok: true });

@@ -55,6 +55,24 @@ const issueOf = async (committing: Promise<unknown>): Promise<string> => {
 
 export const interfaces = () =>
   describe('a network interface that belongs to a pet', () => {
+    scenario.slow(
+      'a rollback keeps the interface of a pet that was added after the release',
+      async (world) => {
+        make(world, ONE, A);
+        make(world, TWO, B);
+        const [one, both, release] = [{ [A]: ONE }, { [A]: ONE, [B]: TWO }, { ImageId: 'ami-0def' }];
+        for (const spec of [db(one), db(one, release), db(both, release)]) {
+          await world.commit(spec);
+          await world.settle('db');
+        }
+        await world.api('Group.Rollback', { ID: 'db' });
+        await world.settle('db');
+        expect((await world.api('Group.Inspect', { ID: 'db' })).Spec).toEqual(db(both));
+        expect(places(world)[B]?.[0]).toBe(TWO);
+      },
+      { alone: true },
+    );
+
     scenario(
       'it moves with its addresses from instance to instance, through losses and rollouts',
       async (world) => {

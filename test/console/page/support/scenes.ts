@@ -350,5 +350,6 @@ const FAULTS: Message = {
 /** What the list has of a group; `revision` and the rest would be more than the protocol says. */
 const summaryOfDetail = (detail: GroupDetail): GroupSummary => {
   const { id, state, declared, instances, healthy, upToDate, frozen, picture = [], marks = [] } = detail;
-  return { id, state, declared, instances, healthy, upToDate, frozen, picture, marks };
+  const { waits, failedMessage } = detail;
+  return { id, state, declared, instances, healthy, upToDate, frozen, picture, marks, waits, failedMessage };
 };
