@@ -1,5 +1,6 @@
 import { isSharedCause } from '../core/state/cause.js';
 import type { AttentionItem } from './attention.js';
+import { joinedByCalls, withCalls } from './failures/fold-calls.js';
 
 /** One cause, as `holdfast status` and the console show it. Its text and its steps are those of its first group. */
 export interface AttentionEntry extends AttentionItem {
@@ -19,15 +20,16 @@ export const foldAttention = (items: readonly AttentionItem[]): readonly Attenti
     if (same === undefined) byCause.set(keyOf(item), [item]);
     else same.push(item);
   }
-  return [...byCause.values()].map((same) => {
-    const root = same.find(({ Diagnosis }) => Diagnosis?.ConsequenceOf === undefined) ?? same[0];
+  return joinedByCalls([...byCause.values()]).map((same) => {
+    const root =
+      same.find((it) => it.Diagnosis?.ConsequenceOf === undefined && it.Error === undefined) ?? same[0];
     const Until = same.find((it) => it.Until)?.Until;
     return {
-      ...root,
+      ...withCalls(root, same),
       Level: same[0].Level,
       ...(Until !== undefined && { Until }),
       Groups: [...new Set([root, ...same].flatMap(({ Group, Groups }) => Group ?? Groups ?? []))],
-      Consequences: [...new Set(same.map(({ Name }) => Name))].filter(
+      Consequences: [...new Set(same.flatMap((it) => (it.Error === undefined ? it.Name : [])))].filter(
         (it) => it !== root.Name && it !== 'freeze',
       ),
     };
