@@ -13,7 +13,7 @@ import { type Allocation, declaredSize, type GroupSpec, type Revision } from '..
 import type { Wait } from '../wait.js';
 import type { FailingZone } from '../zones/failing-zone.js';
 import type { BreakerState } from './breaker.js';
-import type { Churn } from './churn/churn.js';
+import type { Churn } from './churn/churn-state.js';
 import type { ZonesLeft } from './zones-left.js';
 
 /** The input of all parts of a plan: one group, classified once. */

@@ -1,9 +1,9 @@
 /** Decides whether a rollout is stuck (docs/internals/protocol/rollouts.md#stuck-rollouts). */
 
 import type { Instant } from '../base/ids.js';
-import type { GroupRecord } from '../group/group-record.js';
+import type { Order } from '../group/order.js';
 import { type InstanceRecord, isPresent } from '../member/instance.js';
-import { isOutdated } from '../member/outdated.js';
+import { type InForce, isOutdated } from '../member/outdated.js';
 import type { Rollout } from '../rollout.js';
 import type { GroupSpec } from '../spec/group-spec.js';
 import type { Cause } from './cause.js';
@@ -38,7 +38,10 @@ export const unchangedProgress = (
   stored?.stage === stageOf(rollout) && rollout.replaced <= stored.replaced ? stored : undefined;
 
 export const rolloutProgress = (
-  group: GroupRecord,
+  group: InForce & {
+    readonly orders: readonly Order[];
+    readonly status: { readonly rolloutProgress?: RolloutProgress };
+  },
   rollout: Rollout,
   { updating }: Pick<GroupSpec, 'updating'>,
   records: readonly InstanceRecord[],

@@ -1,7 +1,6 @@
-import type { Instant } from '../base/ids.js';
+import type { InstanceId, Instant } from '../base/ids.js';
 import { instantOf, type Now, reached } from '../base/plan-clock.js';
 import { deferred, type Wait, wait } from '../wait.js';
-import type { FailingZone } from './failing-zone.js';
 import type { ZoneFailure } from './zone-failure.js';
 
 /** Recovered members keep their stand-ins until their zone has been stable for this long. */
@@ -21,7 +20,9 @@ const stableAt = ({ failing, since }: NonNullable<ZoneFailure['settling']>): Ins
   failing < 2 ? since + STABLE_MS : Number.POSITIVE_INFINITY;
 
 /** The scale-in that waits for a stable zone. */
-export const settlingWaits = (zone: FailingZone | undefined): readonly Wait[] => {
+export const settlingWaits = (
+  zone: { readonly stored: ZoneFailure; readonly uncounted: ReadonlySet<InstanceId> } | undefined,
+): readonly Wait[] => {
   const settling = zone?.stored.settling;
   if (zone === undefined || settling === undefined) return [];
   const count = zone.uncounted.size - settling.failing;

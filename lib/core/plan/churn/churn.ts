@@ -2,7 +2,6 @@
 
 import type { Instant } from '../../base/ids.js';
 import { reached, untimed } from '../../base/plan-clock.js';
-import type { ChurnMemory } from '../../group/group-status.js';
 import { type InstanceRecord, stopCause } from '../../member/instance.js';
 import { declaredSize } from '../../spec/group-spec.js';
 import type { Problem } from '../../state/problem.js';
@@ -10,7 +9,8 @@ import { plural } from '../../text/plural.js';
 import { type Blocker, deferred } from '../../wait.js';
 import { launchesFailing } from '../launch/launch-problems.js';
 import { onOrder, type Situation, sizeOf, staying } from '../situation.js';
-import { CLOCKS_MS, hasWorked, YOUNG_MS, type YoungEnd, youngEnds } from './young-ends.js';
+import type { Churn, YoungEnd } from './churn-state.js';
+import { CLOCKS_MS, hasWorked, YOUNG_MS, youngEnds } from './young-ends.js';
 
 const ROUNDS = 3;
 /** A group that launches thousands of instances always loses a few. */
@@ -18,12 +18,6 @@ const LAUNCHES_PER_END = 10;
 const QUIET_MS = 3_600_000;
 const PAUSE_MS = 15 * 60_000;
 const REASONS_SHOWN = 3;
-
-export interface Churn {
-  readonly stored: ChurnMemory;
-  /** The young ends of a group that is churning, the latest last; otherwise none. */
-  readonly ends: readonly YoungEnd[];
-}
 
 export const churnOf = (situation: Situation): Churn | undefined => {
   const { group, observed, spec, now, warm = [] } = situation;

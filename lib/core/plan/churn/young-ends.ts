@@ -14,18 +14,10 @@ import { isRolling } from '../../rollout.js';
 import type { RemovalCause } from '../../wait.js';
 import type { Removals } from '../remove/plan-removals.js';
 import type { Situation } from '../situation.js';
+import type { YoungEnd } from './churn-state.js';
 
 /** An instance is young for this long after its launch. */
 export const YOUNG_MS = 30 * 60_000;
-
-/** A terminated instance that failed or ended young. */
-export interface YoungEnd {
-  readonly member: InstanceRecord;
-  /** When it began to need a successor. */
-  readonly lostAt: Instant;
-  readonly endedAt: Instant;
-  readonly why: string;
-}
 
 /** These removals are no churn. A new cause counts unless it is listed here. */
 const EXPECTED: ReadonlySet<RemovalCause | undefined> = new Set([

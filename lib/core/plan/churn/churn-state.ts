@@ -1,0 +1,18 @@
+import type { Instant } from '../../base/ids.js';
+import type { ChurnMemory } from '../../group/group-status.js';
+import type { InstanceRecord } from '../../member/instance.js';
+
+/** A terminated instance that failed or ended young. */
+export interface YoungEnd {
+  readonly member: InstanceRecord;
+  /** When it began to need a successor. */
+  readonly lostAt: Instant;
+  readonly endedAt: Instant;
+  readonly why: string;
+}
+
+export interface Churn {
+  readonly stored: ChurnMemory;
+  /** The young ends of a group that is churning, the latest last; otherwise none. */
+  readonly ends: readonly YoungEnd[];
+}
