@@ -49,9 +49,12 @@ export const callPacer = (
     for (;;) {
       await turn;
       try {
-        if (isOver()) throw throttle ?? new ThrottledError('earlier calls used up the time');
-        if (clock.now() < resumeAt) await clock.sleep(resumeAt - clock.now());
-        const sentAfter = resumeAt;
+        let sentAfter: Instant;
+        do {
+          sentAfter = resumeAt;
+          if (isOver()) throw throttle ?? new ThrottledError('earlier calls used up the time');
+          if (clock.now() < resumeAt) await clock.sleep(resumeAt - clock.now());
+        } while (sentAfter !== resumeAt);
         try {
           const result = await call();
           if (sentAfter === resumeAt) atOnce = Math.min(MOST_AT_ONCE, atOnce + 1 / atOnce);
