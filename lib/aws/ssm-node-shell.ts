@@ -2,6 +2,7 @@ import {
   type CommandInvocation,
   GetCommandInvocationCommand,
   type GetCommandInvocationCommandOutput,
+  ListCommandInvocationsCommand,
   paginateDescribeInstanceInformation,
   paginateListCommandInvocations,
   SendCommandCommand,
@@ -12,11 +13,11 @@ import { type InstanceId, type Instant, instanceId } from '../core/base/ids.js';
 import { chunks, inFlight } from '../core/base/in-flight.js';
 import { expiryOf, startDeadline } from '../core/command-deadline.js';
 import { DOCUMENT_PREFIX } from '../core/deployment.js';
-import { lastLine } from '../core/text/last-line.js';
 import type { Clock } from '../ports/clock.js';
 import type { NodeCommand } from '../ports/flavor.js';
 import type { NodeAnswer, NodeShell } from '../ports/node-shell.js';
 import { isUnanswered } from './lost-answer.js';
+import { agentFailure, LAST_WORDS } from './ssm-agent-failure.js';
 
 /** SendCommand's limit of targets, and DescribeInstanceInformation's of filter values and of a page. */
 const TARGETS = 50;
@@ -93,10 +94,21 @@ export function ssmNodeShell(
       throw error;
     }
   };
+  /** Only the list has the agent's message. The failure is known without it, so a call that fails changes nothing. */
+  const listedFailure = async (input: { CommandId: string; InstanceId: string }) => {
+    const list = await client
+      .send(new ListCommandInvocationsCommand({ ...input, Details: true }))
+      .catch(() => undefined);
+    const one = list?.CommandInvocations?.find(({ Status }) => Status === 'Failed');
+    return one && listedAnswer(one, clock.now());
+  };
   const read = async (commandId: string, id: string): Promise<NodeAnswer> => {
     try {
       const input = { CommandId: commandId, InstanceId: id };
-      return answerOf(await client.send(new GetCommandInvocationCommand(input)), clock.now());
+      const found = await client.send(new GetCommandInvocationCommand(input));
+      const isSilent =
+        found.ResponseCode === 1 && !found.StandardOutputContent && !found.StandardErrorContent;
+      return (isSilent && (await listedFailure(input))) || answerOf(found, clock.now());
     } catch (error) {
       // An invocation appears shortly after SendCommand returns, and expires after 30 days. The caller's deadline ends
       // the wait.
@@ -175,22 +187,6 @@ const CUT: NodeAnswer = { kind: 'running' };
 
 const isCut = ({ CommandPlugins }: CommandInvocation): boolean =>
   CUT_MARK.test(CommandPlugins?.[0]?.Output ?? '');
-/** The agent appends this line to the output of a failed script. */
-const LAST_WORDS = /\n?failed to run commands: [^\n]{0,500}$/;
-
-/** An error of the agent is one short line. A script's output may lack `LAST_WORDS` too, if it was truncated. */
-const LONGEST_AGENT_ERROR = 1_000;
-
-/**
- * The agent writes each script to the root disk first. If it cannot, it reports its own error with code 1, and without `LAST_WORDS`
- * (github.com/aws/amazon-ssm-agent: `runCommands` in `runscript.go`, `MarkAsFailed` in `iohandler.go`).
- */
-const isAgentError = (code: number, stdout: string, stderr: string): boolean =>
-  code === 1 &&
-  stdout === '' &&
-  stderr !== '' &&
-  stderr.length <= LONGEST_AGENT_ERROR &&
-  !LAST_WORDS.test(stderr.trimEnd());
 
 const listedAnswer = (
   { Status, StatusDetails, CommandPlugins }: CommandInvocation,
@@ -224,10 +220,8 @@ const answerOf = (
     };
   if (Status === 'Success' || (Status === 'Failed' && ResponseCode >= 0)) {
     const { StandardOutputContent: stdout = '', StandardErrorContent: stderr = '' } = invocation;
-    if (isAgentError(ResponseCode, stdout, stderr)) {
-      const reason = `the SSM agent could not start the command: ${lastLine(stderr)}`;
-      return { kind: 'failed', reason, unstarted: 'agent' };
-    }
+    const ofAgent = agentFailure({ exitCode: ResponseCode, stdout, stderr });
+    if (ofAgent !== undefined) return ofAgent;
     const output = { exitCode: ResponseCode, stdout, stderr: stderr.replace(LAST_WORDS, '') };
     const expiry = expiryOf(output, now);
     return expiry === undefined ? { kind: 'done', output } : { kind: 'failed', ...expiry };

@@ -24,6 +24,8 @@ export interface Bounds {
 export interface FailureCause {
   readonly why: string;
   readonly instance?: InstanceId;
+  /** The node whose SSM agent failed a drain. The revision is then not at fault. */
+  readonly agent?: InstanceId;
 }
 
 export interface RolloutFailure extends FailureCause {

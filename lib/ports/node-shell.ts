@@ -31,9 +31,8 @@ export type NodeAnswer =
       readonly reason: string;
       /** The command or its result was lost, so it can be sent again. It may have run. */
       readonly undelivered?: true;
-      /**
-       * The node reports that the script changed nothing: it arrived `late`, the node's `clock` is ahead of its deadline, or the
-       * `agent` could not start it.
-       */
+      /** The script is not at fault: it arrived `late`, the node's `clock` is ahead of its deadline, or the `agent` failed. */
       readonly unstarted?: 'late' | 'clock' | 'agent';
+      /** The agent may have failed after it started the script. Otherwise `unstarted` means that nothing changed. */
+      readonly mayHaveRun?: true;
     };

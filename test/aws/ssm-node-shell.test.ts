@@ -179,6 +179,31 @@ describe('read', () => {
     },
   );
 
+  test.each([
+    ['', 'root disk may be full or read-only'],
+    ['a secret\nof a script', 'failed without a message'],
+    ['Plugin with name aws:runShellScript not found', 'failed: Plugin with name'],
+    [
+      `document process failed unexpectedly: write /${'x'.repeat(300)}: no space left on device`,
+      'no space left',
+    ],
+  ])(
+    "it reads the agent's own failure from the list when both streams are empty (%#)",
+    async (Output, words) => {
+      ssm.on(GetCommandInvocationCommand).resolves({ Status: 'Failed', ResponseCode: 1 });
+      ssm.on(ListCommandInvocationsCommand).resolves({
+        CommandInvocations: [
+          { InstanceId: 'i-1', Status: 'Failed', CommandPlugins: [{ ResponseCode: 1, Output }] },
+        ],
+      });
+      const failure = { kind: 'failed', unstarted: 'agent', mayHaveRun: true };
+      for (const answer of [await read(), ...(await shell.readAll('c-1')).values()])
+        expect(answer).toEqual({ ...failure, reason: expect.stringContaining(words) });
+      ssm.on(ListCommandInvocationsCommand).rejects(failing('ThrottlingException'));
+      expect(await read()).toMatchObject(failure);
+    },
+  );
+
   test.each(['Pending', 'InProgress', 'Delayed', 'Cancelling'] as const)(
     'it waits while %s',
     async (Status) => {

@@ -1,5 +1,6 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
+import { holdfast } from '../advice/operator.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario.js';
 import { idsOf } from '../support/scenario-clusters.js';
@@ -42,16 +43,14 @@ describe('an instance whose agent cannot write a script', () => {
         Health: 'unknown',
         Reason: expect.stringContaining(MESSAGE),
       });
-      await world.until('it is replaced', () => !idsOf(world, ID).includes(full), 900);
+      await world.until('it is replaced', () => !idsOf(world, ID).includes(full), 1_200);
       await world.settle(ID);
       expect(await events(world, 'instance.unhealthy')).toMatchObject([
         { reason: expect.stringContaining(MESSAGE) },
       ]);
       expect(await events(world, 'instance.destroyed')).toMatchObject([
         {
-          reason: expect.stringMatching(
-            /its drain failed: the SSM agent could not start the command: .*no space/,
-          ),
+          reason: expect.stringMatching(/its drain did not finish in time: the SSM agent failed: .*no space/),
         },
       ]);
     },
@@ -97,7 +96,9 @@ describe('an instance whose agent cannot write a script', () => {
       world.cloud.ssm.useNodes({
         managed: models.managed,
         runOnNode: async (...call) =>
-          call[0] === before[0] ? { exitCode: 1, stdout: '', stderr } : models.runOnNode(...call),
+          call[0] === before[0]
+            ? { exitCode: 1, stdout: '', stderr, agentMessage: '' }
+            : models.runOnNode(...call),
       });
       await world.advance(1_200);
       expect(await member(world, before[0] ?? '')).toMatchObject({
@@ -131,4 +132,90 @@ describe('an instance whose agent cannot write a script', () => {
       },
       OPTIONS,
     );
+});
+
+const status = async (world: World) => (await holdfast(world, 'status')).out.replace(/\s+/g, ' ');
+
+scenario(
+  'an agent that fails without a message gets nothing terminated, and status offers the replacement',
+  async (world) => {
+    const before = await running(world, web());
+    const [instance = ''] = before;
+    world.faults.add({ kind: 'root-disk-full', instance, reports: 'nothing' });
+    await world.advance(1_800);
+    expect(idsOf(world, ID)).toEqual(before);
+    const replace = `group destroy-instance ${ID} ${instance}`;
+    expect(await status(world)).toMatch(
+      new RegExp(`may be full or read-only.*root disk of ${instance}.*${replace}`),
+    );
+    await holdfast(world, `${replace} --yes`);
+    await world.settle(ID, 1_800);
+    expect(idsOf(world, ID)).not.toContain(instance);
+  },
+  OPTIONS,
+);
+
+describe('a drain that fails in the agent', () => {
+  const STOP = { StopCommand: { Command: 'stop' } };
+  const stopping = (ImageId: string, OnFailure = 'pause') =>
+    cattle(ID, 1, {
+      run: { ImageId },
+      flavor: STOP,
+      properties: { Updating: { DrainTimeout: '2m', OnFailure } },
+    });
+  const roll = async (world: World, more: { times?: number }, onFailure?: string) => {
+    const [instance = ''] = await running(world, stopping('ami-0abc', onFailure));
+    const fault = world.faults.add({ kind: 'root-disk-full', instance, reports: 'dead-worker', ...more });
+    await world.commit(stopping('ami-0def', onFailure), { Confirm: true });
+    await world.advance(900);
+    return { instance, fault };
+  };
+
+  scenario(
+    'is retried, and the rollout succeeds',
+    async (world) => {
+      await roll(world, { times: 2 });
+      expect((await world.view(ID)).Rollout?.Status).toBe('succeeded');
+      expect(await events(world, 'instance.drain-retried')).toMatchObject([
+        { reason: expect.stringContaining('ipc messaging') },
+      ]);
+    },
+    OPTIONS,
+  );
+
+  for (const onFailure of ['pause', 'rollback'])
+    scenario(
+      `fails the rollout at its timeout, and status names the agent with OnFailure ${onFailure}`,
+      async (world) => {
+        const { instance, fault } = await roll(world, {}, onFailure);
+        expect(idsOf(world, ID)).toContain(instance);
+        const shown = await status(world);
+        expect(shown).toMatch(new RegExp(`SSM agent failed: .*ipc messaging.*root disk of ${instance}`));
+        expect(shown).not.toMatch(/revision 2 failed|failed revision|group rollback/);
+        world.faults.remove(fault);
+        if (onFailure === 'pause') await holdfast(world, `group resume ${ID}`);
+        await world.settle(ID, 1_800);
+      },
+      OPTIONS,
+    );
+
+  scenario(
+    'leaves time for the step that a manager runs',
+    async (world) => {
+      const swarm = { Cluster: 'demo' };
+      await world.commit(cattle('managers', 1, { plugin: 'swarm/manager', flavor: swarm }));
+      const Flavors = [
+        { Plugin: 'vanilla', Properties: STOP },
+        { Plugin: 'swarm/worker', Properties: swarm },
+      ];
+      const [instance = ''] = await running(world, cattle(ID, 2, { plugin: 'combo', flavor: { Flavors } }));
+      fill(world, instance);
+      await world.api('Group.ReplaceInstances', { ID, Instances: [instance] });
+      await world.settle(ID, 1_800);
+      expect(await events(world, 'instance.destroyed')).toMatchObject([
+        { reason: expect.stringMatching(/SSM agent failed.*; then drained$/) },
+      ]);
+    },
+    OPTIONS,
+  );
 });

@@ -103,7 +103,10 @@ export interface StatusReport {
   /** Set while the rollout runs. */
   readonly rolloutProgress?: RolloutProgress;
   /** The declared revision is the result of an automatic rollback, which ended at this time. */
-  readonly rolledBack?: { readonly at: Instant; readonly details: Pick<Problem, 'why' | 'instance'> };
+  readonly rolledBack?: {
+    readonly at: Instant;
+    readonly details: Pick<Problem, 'why' | 'instance' | 'cause'>;
+  };
   /** The cluster's own alarm, such as a full database. */
   readonly clusterAlarm?: string;
   /** The `diskDigest` of each member of a quorum that reports a fault of its disk. */

@@ -124,7 +124,11 @@ export interface DrainOrder {
     readonly expired?: true;
     /** The node's clock is ahead. */
     readonly clock?: true;
+    /** The node whose SSM agent failed. */
+    readonly agent?: InstanceId;
   };
+  /** The member's own SSM agent caused the `trouble`. */
+  readonly agentFailed?: true;
   /** Set while AWS fails the calls that send or read the current step. `mayHaveRun`: a call to send it got no answer. */
   readonly callFailure?: { readonly why: string; readonly since: Instant; readonly mayHaveRun?: true };
   /** Since when a flavor plugin has not answered. */

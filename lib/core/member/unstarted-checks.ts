@@ -12,7 +12,8 @@ export const withUnstartedCheck = (
   now: Instant,
 ): HealthReport => {
   const reason = `${report.reason}; ${error}`;
-  if (failsAfter === undefined) return { ...report, reason, unstarted: { failures: 0 } };
+  // On a full disk the agent only sometimes says why it fails, so its other failures keep the count.
+  if (failsAfter === undefined) return { ...report, reason, unstarted: before ?? { failures: 0 } };
   const { failures = 0, countedAt = Number.NEGATIVE_INFINITY } = before ?? {};
   const counts = failures < failsAfter.threshold && now - countedAt >= failsAfter.intervalSeconds * 1000;
   const unstarted = counts ? { failures: failures + 1, countedAt: now } : { failures, countedAt };

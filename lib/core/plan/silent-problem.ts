@@ -14,11 +14,12 @@ export const healthUnknown = (situation: Situation): Problem | undefined => {
   if (entry === undefined) return undefined;
   const { member } = entry;
   const more = silent.length === 1 ? '' : `; ${silent.length - 1} more like it`;
+  const ofAgent = member.unstarted && { agent: member.id };
   const problem = (why: string, offers?: Cause['offers']): Problem => ({
     name: 'health unknown',
     why: `${member.id} cannot be checked, ${why}: ${member.healthReason}${more}`,
     instance: member.id,
-    ...(offers && { cause: { kind: 'health-unknown', offers } }),
+    ...((offers ?? ofAgent) && { cause: { kind: 'health-unknown', ...(offers && { offers }), ...ofAgent } }),
   });
   const { cluster } = observed;
   const isReached =

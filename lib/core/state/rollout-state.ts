@@ -3,7 +3,14 @@ import type { GroupRecord } from '../group/group-record.js';
 import type { GroupStatus } from '../group/group-status.js';
 import { rollbackTarget } from '../revision/rollback-target.js';
 import { failureOf } from '../rollout/rollout-failures.js';
-import { isHeld, isPausedForCapacity, isRolling, type Rollout, waitsForApproval } from '../rollout.js';
+import {
+  type FailureCause,
+  isHeld,
+  isPausedForCapacity,
+  isRolling,
+  type Rollout,
+  waitsForApproval,
+} from '../rollout.js';
 import { repeats } from '../text/repeats.js';
 import type { Problem } from './problem.js';
 import { type RolloutProgress, unchangedProgress } from './rollout-progress.js';
@@ -30,10 +37,19 @@ export const rolloutState = (
 const progressText = ({ to, replaced, total }: Rollout): string =>
   `revision ${to}: ${replaced} of ${total} done`;
 
-const failureDetails = (rollout: Rollout): Pick<Problem, 'why' | 'instance'> => {
-  const { revision, why, instance } = failureOf(rollout) ?? { revision: rollout.to, why: rollout.reason };
-  return { why: `revision ${revision} failed: ${why}`, ...(instance === undefined ? {} : { instance }) };
+const failureDetails = (rollout: Rollout): Pick<Problem, 'why' | 'instance' | 'cause'> => {
+  const failure = failureOf(rollout) ?? { revision: rollout.to, why: rollout.reason };
+  const what = failure.agent === undefined ? `revision ${failure.revision} failed` : 'an SSM agent fails';
+  return { why: `${what}: ${failure.why}`, ...culprit(rollout, failure) };
 };
+
+const culprit = (
+  { status }: Rollout,
+  { instance, agent }: FailureCause,
+): Pick<Problem, 'instance' | 'cause'> => ({
+  ...(instance && { instance }),
+  ...(agent && { cause: { kind: status === 'rolled-back' ? 'rolled-back' : 'rollout-failed', agent } }),
+});
 
 const stuckProblem = (rollout: Rollout, progress: RolloutProgress | undefined): Problem | undefined => {
   const { stuckSince: since, obstacle: { why, ...obstacle } = {} } =
@@ -56,7 +72,7 @@ const heldProblem = (rollout: Rollout): Problem => {
   if (rollout.failedRevision !== undefined && status !== 'stopped')
     return {
       name: 'rollout failed',
-      ...lastFailure,
+      ...(lastFailure && culprit(rollout, lastFailure)),
       why: [reason, ...(lastFailure ? [lastFailure.why] : [])].join('; '),
     };
   if (failureOf(rollout) !== undefined) return { name: 'rollout failed', ...failureDetails(rollout) };

@@ -210,6 +210,8 @@ export type FaultRule = Limits &
     | {
         /** The root disk of one instance, or of all, is full, so that its agent cannot start a command. */
         readonly kind: 'root-disk-full';
+        /** What the agent sends; `no-space` by default. */
+        readonly reports?: AgentReport;
         readonly instance?: string;
       }
     | {
@@ -236,6 +238,9 @@ type Field =
   | { readonly is: 'number'; readonly from: number; readonly to: number; readonly whole: boolean }
   | { readonly is: 'word'; readonly of: readonly string[] };
 type Shape = Readonly<Record<string, Field & { readonly required: boolean }>>;
+
+const AGENT_REPORTS = ['no-space', 'nothing', 'dead-worker'] as const;
+export type AgentReport = (typeof AGENT_REPORTS)[number];
 
 /** The maximum read lag. Older states are not kept. */
 export const OLDEST_READ_MS = 600_000;
@@ -297,7 +302,7 @@ const SHAPES: Readonly<Record<FaultKind, Shape>> = {
   'command-lost': { chance: number(0, 1, false, false) },
   'command-late': { ms: duration, chance: number(0, 1, false, false) },
   'clock-ahead': { ms: duration, instance: text },
-  'root-disk-full': { instance: text },
+  'root-disk-full': { instance: text, reports: { is: 'word', of: AGENT_REPORTS, required: false } },
   'slow-join': { ms: duration },
   events: {
     how: word('late', 'twice', 'never', 'shuffled'),

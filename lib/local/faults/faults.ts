@@ -3,7 +3,7 @@ import type { Market } from '../../core/spec/group-spec.js';
 import type { Random } from '../../ports/random.js';
 import type { Interceptor } from '../route-client.js';
 import type { LocalClock } from '../time/clock.js';
-import type { CallPattern, FaultKind, FaultRule } from './fault-rule.js';
+import type { AgentReport, CallPattern, FaultKind, FaultRule } from './fault-rule.js';
 import { type BucketSize, tokenBucket } from './token-bucket.js';
 
 /** Simulates the death of a function's process. Application code must not catch it and continue. */
@@ -71,7 +71,7 @@ export interface Faults {
   /** How far a node's clock is ahead. */
   clockAheadMs(instance: string): number;
   /** Whether a node's agent has no space for a command's script. */
-  rootDiskFull(instance: string): boolean;
+  rootDiskFull(instance: string): AgentReport | undefined;
   /** How much longer than usual software takes to join its cluster. */
   joinDelayMs(): number | undefined;
   /**
@@ -103,7 +103,7 @@ export const noFaults = (): Faults => ({
   commandLost: () => false,
   commandDelayMs: () => 0,
   clockAheadMs: () => 0,
-  rootDiskFull: () => false,
+  rootDiskFull: () => undefined,
   joinDelayMs: () => undefined,
   deliveries: () => [0],
 });
@@ -281,7 +281,10 @@ export function scriptedFaults(
     commandLost: () => use('command-lost', ({ chance }) => random.fraction() < (chance ?? 1)) !== undefined,
     commandDelayMs: () => use('command-late', ({ chance }) => random.fraction() < (chance ?? 1))?.ms ?? 0,
     clockAheadMs: (id) => use('clock-ahead', ({ instance }) => (instance ?? id) === id)?.ms ?? 0,
-    rootDiskFull: (id) => use('root-disk-full', ({ instance }) => (instance ?? id) === id) !== undefined,
+    rootDiskFull: (id) => {
+      const rule = use('root-disk-full', ({ instance }) => (instance ?? id) === id);
+      return rule && (rule.reports ?? 'no-space');
+    },
     joinDelayMs: () => use('slow-join')?.ms,
     deliveries: (detailType, own = false) => {
       const rule = use('events', ({ detailType: named }) =>

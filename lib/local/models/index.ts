@@ -5,7 +5,7 @@ import type { InstanceSight, VolumeSight } from '../ec2/index.js';
 import type { Faults } from '../faults/faults.js';
 import type { MachineFaults } from '../faults/machine-faults.js';
 import type { LocalCloud } from '../local-cloud.js';
-import { noSpaceLeft } from '../ssm/agent.js';
+import { agentFailed } from '../ssm/agent.js';
 import type { ManagedNode, Nodes } from '../ssm/commands.js';
 import { clusterModel } from './cluster.js';
 import { containerdModel } from './containerd.js';
@@ -307,7 +307,8 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       while (machines.has(id) && !(isRunning(id) && isConnected(id))) await untilConnected(id);
       const sight = ec2.instance(id);
       if (sight === undefined || !isRunning(id) || !delivery.arrived()) return forever();
-      if (faults.rootDiskFull(id)) return noSpaceLeft(id);
+      const report = faults.rootDiskFull(id);
+      if (report) return agentFailed(report);
       const values = Object.fromEntries(
         Object.entries(parameters).map(([name, [value = '']]) => [name, value]),
       );

@@ -1,4 +1,5 @@
-import { type NodeResult, noSpaceLeft } from '../ssm/agent.js';
+import type { AgentReport } from '../faults/fault-rule.js';
+import { agentFailed, type NodeResult } from '../ssm/agent.js';
 import type { ManagedNode, Nodes } from '../ssm/commands.js';
 import type { LocalClock } from '../time/clock.js';
 import type { RealInstance } from './real-instance.js';
@@ -27,7 +28,7 @@ export interface AgentParts {
   readonly commandLost: (document: string) => boolean;
   /** How much later than usual it arrives. */
   readonly commandDelayMs: () => number;
-  readonly rootDiskFull: (id: string) => boolean;
+  readonly rootDiskFull: (id: string) => AgentReport | undefined;
 }
 
 /** The interval at which a pending command polls for its node. */
@@ -86,7 +87,8 @@ export function nodeAgents({
       if (delayMs > 0) await clock.sleep(delayMs);
       const instance = commandLost(name) ? undefined : await reached(id);
       if (instance === undefined || !arrived()) return never();
-      if (rootDiskFull(id)) return noSpaceLeft(id);
+      const report = rootDiskFull(id);
+      if (report) return agentFailed(report);
       if (document === undefined) return { exitCode: 127, stdout: '', stderr: `${name}: no such document` };
       const values = Object.entries(parameters).map(
         ([variable, [value = '']]) => `${variable}='${variable === 'Deadline' ? onHostClock(value) : value}'`,

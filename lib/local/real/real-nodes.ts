@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Clients } from '../clients.js';
 import type { InstanceSight, LocalEc2, SomebodyElse, VolumeSight } from '../ec2/index.js';
+import type { AgentReport } from '../faults/fault-rule.js';
 import type { MachineFaults } from '../faults/machine-faults.js';
 import type { LocalCloud } from '../local-cloud.js';
 import { bucketEndpoint } from './bucket-endpoint.js';
@@ -59,7 +60,7 @@ export interface RealNodesOptions {
   /** Decides for each command how late it arrives. */
   readonly commandDelayMs?: () => number;
   /** Decides for each command whether the node's agent reports a full root disk. */
-  readonly rootDiskFull?: (id: string) => boolean;
+  readonly rootDiskFull?: (id: string) => AgentReport | undefined;
   /** The image that an instance boots with systemd and cloud-init. Without one it runs its user data over this machine's own root. */
   readonly imageOf?: (instance: RealSight) => BuiltImage | undefined;
   /** Creates machines by other means than Linux namespaces. */
@@ -274,7 +275,7 @@ export async function startRealNodes(options: RealNodesOptions): Promise<RealNod
       agents: () => (stopped ? [] : [...machines.values()]),
       commandLost: options.commandLost ?? (() => false),
       commandDelayMs: options.commandDelayMs ?? (() => 0),
-      rootDiskFull: options.rootDiskFull ?? (() => false),
+      rootDiskFull: options.rootDiskFull ?? (() => undefined),
     }),
     scratch,
     network: ['nsenter', '-t', String(host.pid), '-n', '--'],

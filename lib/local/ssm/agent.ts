@@ -1,5 +1,6 @@
 import { RE2JS } from 're2js';
 import type { NodeDocument } from '../../ports/flavor.js';
+import type { AgentReport } from '../faults/fault-rule.js';
 
 /*
  * Emulates how the SSM agent validates a document and reports its output. File paths refer to
@@ -53,18 +54,29 @@ const goRegexp = (pattern: string): RE2JS | string => {
   }
 };
 
-const CANNOT_WRITE = 'failed to create script file.';
+const workerFailed = (error: string): string =>
+  `document process failed unexpectedly: ${error} , check [ssm-document-worker]/[ssm-session-worker] log for crash reason`;
 
-/** The agent's result when it cannot write the script to a full root disk (`runCommands` in `agent/plugins/runscript/runscript.go`). */
-export const noSpaceLeft = (instanceId: string): NodeResult => ({
+/**
+ * What the agent may report when its root disk is full: nothing, because it collects a script's streams through files
+ * (`iomodule/commandoutput.go`), or an error of the channel to its worker (`outofproc/master.go`).
+ */
+const MESSAGES: Readonly<Record<AgentReport, string>> = {
+  'no-space': workerFailed('write /var/lib/amazon/ssm/channels/tmp/master-000: no space left on device'),
+  nothing: '',
+  'dead-worker': workerFailed('ipc messaging received timeout signal'),
+};
+
+export const agentFailed = (report: AgentReport): NodeResult => ({
   exitCode: 1,
   stdout: '',
-  stderr: `${CANNOT_WRITE} write /var/lib/amazon/ssm/${instanceId}/_script.sh: no space left on device`,
+  stderr: '',
+  agentMessage: MESSAGES[report],
 });
 
 /** The agent appends a line to the stderr of a script that ran and failed. */
 export const withLastWords = (result: NodeResult): NodeResult =>
-  result.exitCode === 0 || result.timedOut || result.stderr.startsWith(CANNOT_WRITE)
+  result.exitCode === 0 || result.timedOut || result.agentMessage !== undefined
     ? result
     : { ...result, stderr: `${result.stderr}failed to run commands: exit status ${result.exitCode}` };
 
@@ -106,4 +118,6 @@ export interface NodeResult {
   readonly stderr: string;
   /** The script was killed at its document's timeout. */
   readonly timedOut?: boolean;
+  /** The agent itself failed. Only the list of invocations shows this text. */
+  readonly agentMessage?: string;
 }

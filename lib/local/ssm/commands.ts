@@ -291,7 +291,7 @@ export function commands(world: {
                   Name: 'runShellScript',
                   Status: run.status,
                   ResponseCode: run.result?.exitCode ?? -1,
-                  Output: run.result ? sentAsOne(run.result) : '',
+                  Output: run.result ? run.result.agentMessage || sentAsOne(run.result) : '',
                 },
               ]
             : [],

@@ -1,4 +1,4 @@
-import { orderId } from '../../../core/base/ids.js';
+import { type InstanceId, orderId } from '../../../core/base/ids.js';
 import { type ClusterMember, runsOn, withoutMembers, withSilent } from '../../../core/cluster/cluster.js';
 import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js';
 import type { DestroyOrder, DrainOrder, Order } from '../../../core/group/order.js';
@@ -29,7 +29,13 @@ import {
 } from './refused-drain.js';
 import { isRetained, retainedEvent, retention } from './retain.js';
 import { lostNodes, nodeFor } from './run-task.js';
-import { retryEvents, staysUndrained, withUnstarted } from './unstarted-drain.js';
+import {
+  retryEvents,
+  staysUndrained,
+  whileRunning,
+  withUnstarted,
+  yieldsToNextStep,
+} from './unstarted-drain.js';
 
 /** A pass waits this long for running drains, so a short one needs no second EC2 read (docs/internals/protocol/members.md#destroys-and-drains). */
 const MOST_WAIT_MS = 10_000;
@@ -142,6 +148,8 @@ interface Ended {
   readonly isCallFailing?: true;
   /** Neither the member nor a member that could drain it was ever healthy, so the failure does not count against the rollout. */
   readonly neverCameUp?: boolean;
+  /** The node whose SSM agent failed the drain. */
+  readonly agent?: InstanceId | undefined;
 }
 
 /** Polls the order's current drain step. When that is over, the next one begins, even after a failure. */
@@ -151,12 +159,14 @@ const advance = async (state: PassState, order: DrainOrder): Promise<DrainOrder 
   const { commandId, node, silentSince, attempted, unstarted, trouble, ...rest } = end.order;
   const step = (order.step ?? 0) + 1;
   const isLast = step >= drainSteps(state, order).length || isSkipped(state, order);
+  const agent = end.agent ?? (order.agentFailed && order.instance);
   if (isLast || end.isOutOfTime)
-    return trouble === undefined ? end : { ...end, failed: true, how: `${trouble}; then ${end.how}` };
+    return trouble === undefined ? end : { ...end, agent, failed: true, how: `${trouble}; then ${end.how}` };
   const troubles = [trouble, end.failed ? end.how : undefined].filter((it) => it !== undefined);
   return advance(state, {
     ...rest,
     step,
+    ...(agent && { agentFailed: true }),
     ...(troubles.length === 0 ? {} : { trouble: troubles.join('; then ') }),
   });
 };
@@ -213,7 +223,7 @@ const withinDeadline = async (
     const how = `its drain did not finish in time: ${polled.unstarted.reason}`;
     return staysUndrained(state, polled)
       ? { ...over(order, how), refused: true }
-      : { ...over(order, how, true), isOutOfTime: true };
+      : { ...over(order, how, true), isOutOfTime: true, agent: polled.unstarted.agent };
   }
   const mayBeLate = order.commandId !== undefined && drainTask(state, order)?.mayBeLate;
   const how = 'how' in polled ? polled.how : 'its drain took too long';
@@ -227,9 +237,12 @@ const pollCommand = async (
 ): Promise<DrainOrder | Ended> => {
   const { commandId: _, node, ...again } = order;
   const answer = await state.runtime.shell.read(commandId, node ?? order.instance);
-  if (answer.kind === 'running') return node !== undefined && state.lostNodes?.has(node) ? again : order;
-  if (answer.kind === 'failed' && answer.unstarted && (answer.unstarted !== 'agent' || node !== undefined))
-    return withUnstarted(state, order, answer);
+  if (answer.kind === 'running')
+    return node !== undefined && state.lostNodes?.has(node) ? again : whileRunning(state, order);
+  if (answer.kind === 'failed' && answer.unstarted)
+    return answer.unstarted === 'agent' && yieldsToNextStep(state, order)
+      ? { ...over(order, `its drain failed: ${answer.reason}`, true), agent: order.instance }
+      : withUnstarted(state, order, answer);
   // Retry: another node can run the command instead, and an undelivered command can be sent again.
   if (answer.kind === 'failed' && (node !== undefined || answer.undelivered)) return again;
   if (answer.kind === 'failed') return over(order, `its drain failed: ${answer.reason}`, true);
@@ -310,10 +323,17 @@ const isOfEarlier = (state: PassState, { order }: Ended): boolean =>
 /** The rollout with the failed drains that it ordered counted; `undefined` when there are none. */
 const countDrainFailures = (state: PassState, ends: readonly Ended[]): Rollout | undefined => {
   const rollout = rollingOf(state);
-  const failed = ends
-    .filter((end) => isFailureOfRoll(end) && !isOfEarlier(state, end))
-    .map(({ order }) => order.instance);
-  return rollout === undefined || failed.length === 0 ? undefined : withFailedDrains(rollout, failed);
+  const failed = ends.filter((end) => isFailureOfRoll(end) && !isOfEarlier(state, end));
+  const last = failed.at(-1);
+  if (rollout === undefined || last === undefined) return undefined;
+  const counted = withFailedDrains(
+    rollout,
+    failed.map(({ order }) => order.instance),
+  );
+  const { agent, how, order } = last;
+  if (agent === undefined) return counted;
+  const own = agent === order.instance && { instance: agent };
+  return { ...counted, lastFailure: { why: `${order.instance}: ${how}`, agent, ...own } };
 };
 
 /**

@@ -3,11 +3,12 @@ import type { DrainOrder } from '../../../core/group/order.js';
 import type { NodeAnswer } from '../../../ports/node-shell.js';
 import type { PassState } from '../pass-state.js';
 import { withFullTime } from './drain-clock.js';
+import { drainSteps } from './drain-task.js';
 
 /** Each command leaves files on its node, so one that keeps failing is not sent every second. */
 const RETRY_MS = 15_000;
 
-/** Notes that the order's command expired or could not start. The first retry is immediate, and gets its full time after a late command. */
+/** Notes that the order's command expired, or that the agent failed. The first retry is immediate, and gets its full time after a late command. */
 export const withUnstarted = (
   state: PassState,
   { commandId: _, node, ...order }: DrainOrder,
@@ -17,10 +18,29 @@ export const withUnstarted = (
   unstarted: {
     reason: node === undefined ? reason : `on ${node}, ${reason}`,
     retryAt: state.runtime.clock.now() + (order.unstarted === undefined ? 0 : RETRY_MS),
-    ...(unstarted === 'agent' ? {} : { expired: true }),
+    ...(unstarted === 'agent' ? { agent: node ?? order.instance } : { expired: true }),
     ...(unstarted === 'clock' && { clock: true }),
   },
 });
+
+/** A retry that has run for this long has got past the agent. */
+const STARTED_MS = 60_000;
+
+/** The order of a command that still runs. Its agent is no longer to blame if it then takes too long. */
+export const whileRunning = ({ runtime }: PassState, order: DrainOrder): DrainOrder => {
+  const { unstarted, ...rest } = order;
+  return unstarted?.agent !== undefined && runtime.clock.now() >= unstarted.retryAt + STARTED_MS
+    ? rest
+    : order;
+};
+
+/** Whether a step that fails in the member's own agent must end, to leave half of the time to a later step that runs elsewhere. */
+export const yieldsToNextStep = (state: PassState, order: DrainOrder): boolean =>
+  order.node === undefined &&
+  order.deadline - state.runtime.clock.now() <= state.revision.spec.updating.drainTimeoutSeconds * 500 &&
+  drainSteps(state, order)
+    .slice((order.step ?? 0) + 1)
+    .some((step) => step !== undefined && step.on !== 'itself');
 
 /** The event for the first command of a step that did not start. */
 export const retryEvents = (

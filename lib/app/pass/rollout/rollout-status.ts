@@ -54,5 +54,9 @@ const waitObstacle = ({ records }: PassState, { waits }: Plan): Obstacle | undef
 
 const failureObstacle = ({ failures, lastFailure }: Rollout): Obstacle | undefined =>
   failures > 0 && lastFailure !== undefined
-    ? { stuckOn: 'failures', resource: lastFailure.instance, why: lastFailure.why }
+    ? {
+        stuckOn: lastFailure.agent ? 'agent' : 'failures',
+        resource: lastFailure.instance,
+        why: lastFailure.why,
+      }
     : undefined;

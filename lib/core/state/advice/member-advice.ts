@@ -12,6 +12,7 @@ import {
   events,
   type Incident,
   losing,
+  repairAgent,
   rollBack,
   run,
   terminate,
@@ -92,11 +93,14 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
   'repair-disabled': (it) => [unhealthy(it), terminate(it, 'you cannot repair it in place')],
   'health-unknown': (it) => [
     checkMembers(it),
-    change(
-      'agent',
-      'restore the SSM agent, the instance profile or the network of the instances that do not answer',
-    ),
-    it.offers === undefined && terminate(it, 'it no longer works'),
+    it.agent
+      ? repairAgent(it.agent)
+      : change(
+          'agent',
+          'restore the SSM agent, the instance profile or the network of the instances that do not answer',
+        ),
+    it.offers === undefined &&
+      terminate(it, it.agent ? 'you want it replaced instead' : 'it no longer works'),
     it.offers === 'report' &&
       losing(
         run(

@@ -90,6 +90,12 @@ export const terminate = ({ group, instance }: Incident, precondition: string) =
     'its data outside Volumes',
   );
 
+export const repairAgent = (node: string): Step =>
+  change(
+    'agent',
+    `free or enlarge the root disk of ${node} if it is full; otherwise restart its SSM agent, or reboot it`,
+  );
+
 /** A command of the AWS CLI, which cannot reach a plugin's instances. */
 export const ec2 = ({ plugin }: Incident, command: string): string | undefined =>
   plugin === undefined ? `aws ec2 ${command}` : undefined;

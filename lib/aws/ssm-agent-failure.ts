@@ -1,0 +1,49 @@
+/** Recognizes the SSM agent's own failures. The files named here are in github.com/aws/amazon-ssm-agent, at commit 1c217c8. */
+
+import { clipped } from '../core/text/issue-path.js';
+import type { NodeOutput } from '../ports/flavor.js';
+import type { NodeAnswer } from '../ports/node-shell.js';
+
+/** The agent appends this line to the standard error of a script that failed (`runCommands` in `runscript.go`). */
+export const LAST_WORDS = /\n?failed to run commands: [^\n]{0,500}$/;
+
+/** The errors of `runCommands` that precede the script. */
+const BEFORE_SCRIPT = /^failed to (?:create (?:script file|orchestrationDir)|run commands: fork\/exec)/;
+
+/** A script's standard error may lack `LAST_WORDS` too, if it was so long that it was truncated. */
+const LONGEST_AGENT_ERROR = 1_000;
+const LONGEST_MESSAGE = 200;
+
+/**
+ * The agent reports its own failure as exit code 1 without `LAST_WORDS`. It collects both streams through files on the root disk, so on a
+ * full disk they are empty (`commandoutput.go`). If its worker dies, only the step's `Output` has a message (`master.go`); pass that as `stdout`.
+ */
+export function agentFailure({ exitCode, stdout, stderr }: NodeOutput): NodeAnswer | undefined {
+  if (exitCode !== 1 || stderr.length > LONGEST_AGENT_ERROR) return undefined;
+  const isBeforeScript = BEFORE_SCRIPT.test(stderr) && !stderr.trim().includes('\n');
+  if (!isBeforeScript && LAST_WORDS.test(stderr.trimEnd())) return undefined;
+  const message = messageOf((stderr || stdout).trim());
+  if (isBeforeScript)
+    return {
+      kind: 'failed',
+      unstarted: 'agent',
+      reason: `the SSM agent could not start the command: ${message}`,
+    };
+  const reason =
+    message === ''
+      ? 'the SSM agent failed without a message; its root disk may be full or read-only'
+      : `the SSM agent failed: ${message}`;
+  return { kind: 'failed', unstarted: 'agent', mayHaveRun: true, reason };
+}
+
+/** The agent's message is one line, in which a long path precedes the cause. Several lines are a script's, and may hold secrets. */
+const messageOf = (text: string): string =>
+  text.includes('\n')
+    ? ''
+    : clipped(
+        text
+          .split(' ')
+          .map((word) => clipped(word, 50))
+          .join(' '),
+        LONGEST_MESSAGE,
+      );
