@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/holdfast.schema.json
-# Six transcoders on any current type with 2 to 4 vCPUs and at least 8 GiB, Arm or x86. Half of them are Spot.
+# Six transcoders on any current type with 2 to 4 vCPUs and at least 8 GiB, Arm or x86.
 groups:
   transcoders:
     Properties:
@@ -20,5 +20,3 @@ groups:
           Subnets: [subnet-1, subnet-2, subnet-3]
       Flavor:
         Plugin: vanilla
-      Spot:
-        Share: 50%

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/holdfast.schema.json
-# The image needs kubeadm, kubelet, kubectl and containerd, or package sources for them.
+# The image needs kubeadm, kubelet, kubectl and containerd, or package sources for them: `debian-image.sh kubernetes` builds one.
 groups:
   kube-managers:
     Properties:

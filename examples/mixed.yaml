@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/holdfast.schema.json
-# Workers that take what there is: spread over three subnets, and in each the first of three types that has room.
+# Spot workers over three subnets. In each, the first of three types with capacity is used.
 groups:
   render:
     Properties:

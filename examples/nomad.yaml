@@ -1,4 +1,4 @@
-# Nomad servers, with the flavor `cluster` (docs/tasks/any-cluster.md). The image needs `nomad` and `jq`.
+# Nomad servers, with the flavor `cluster` (docs/tasks/any-cluster.md). The image needs `nomad` and `jq`: `debian-image.sh nomad` builds one.
 # Open ports 4647 and 4648 between members. The API on port 4646 needs no credentials: add ACLs and TLS.
 groups:
   nomad:

@@ -7,7 +7,7 @@ groups:
       Instance:
         Plugin: aws/ec2-instance
         Properties:
-          RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small }
+          RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small, IamInstanceProfile: { Name: old-member } }
           Subnets: [subnet-1, subnet-2, subnet-3]
       Flavor: { Plugin: etcd }
       Encryption: none

@@ -7,6 +7,7 @@ import { pathText } from '../core/text/issue-path.js';
 import { quoted } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 import { bootWarnings } from './boot-warnings.js';
+import { bootObstacles, pluginsOf } from './ec2/boot-obstacles.js';
 import { requirementWarnings } from './ec2/instance-requirements.js';
 import { scalingWarnings } from './keys/scaling.js';
 import { spotWarnings } from './keys/spot.js';
@@ -28,6 +29,7 @@ export const groupWarnings = (
   ...scalingWarnings(spec),
   ...spotWarnings(spec),
   ...(instancePluginOf(spec) === undefined ? requirementWarnings(spec.instance.properties) : []),
+  ...bootObstacles(pluginsOf(spec), flavors).map(({ message }) => message),
 ];
 
 const USER_DATA = 'Instance.Properties.RunInstancesInput.UserData';

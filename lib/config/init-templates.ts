@@ -21,10 +21,23 @@ interface Start {
 }
 
 const REPLACES =
-  'A change under Instance or Flavor replaces the instances by a rolling update, TargetGroupARNs excepted; a change elsewhere replaces none.';
-const ON_AWS =
-  "ImageId and Subnets are the local cloud's. For AWS name your own, and give the instances a profile that may do what their flavor needs.";
-const ADDRESSES = `${ON_AWS} LogicalIDs are private addresses of these subnets: choose unused ones.`;
+  'Most changes under Instance or Flavor, and a change of Encryption, replace the instances by a rolling update. A commit with --pretend shows its effect.';
+const ON_AWS = [
+  'The document runs unchanged on the local cloud. For AWS, fill in:',
+  'ImageId: Ubuntu 24.04 works, resolve:ssm:/aws/service/canonical/ubuntu/server/24.04/stable/current/amd64/hvm/ebs-gp3/ami-id',
+  'Subnets: your own, with a route to the internet. The instances install their software at boot.',
+];
+
+const forCluster = (roles: string): readonly string[] => [
+  ...ON_AWS,
+  `IamInstanceProfile: the profile of a NodeRole for ${roles}. Without it the cluster cannot form (docs/reference/iam.md#cluster-nodes).`,
+  'SecurityGroupIds: a security group whose instances may reach each other.',
+];
+
+const forEnsemble = (cluster: string): readonly string[] => [
+  ...forCluster(`the cluster "${cluster}", with the role "member"`),
+  'LogicalIDs: an unused private address in each subnet.',
+];
 
 const instance = (name: string): JsonObject => ({
   Plugin: 'aws/ec2-instance',
@@ -62,7 +75,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
     about: [
       'A Docker swarm: three managers that keep a quorum, and workers. They are one cluster by its name.',
       REPLACES,
-      ON_AWS,
+      ...forCluster('the cluster "swarm", one with the role "manager" and one with "worker"'),
     ],
     groups: [
       {
@@ -86,12 +99,12 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
           Instance: instance('workers'),
           Flavor: { Plugin: 'swarm/worker', Properties: { Cluster: 'swarm' } },
         },
-        offered: ['Flavor.Properties.EngineLabels'],
+        offered: [PROFILE, 'Flavor.Properties.EngineLabels'],
       },
     ],
   },
   zookeeper: {
-    about: ['A ZooKeeper ensemble of three.', REPLACES, ADDRESSES],
+    about: ['A ZooKeeper ensemble of three.', REPLACES, ...forEnsemble('ensemble')],
     groups: [
       ensemble(
         'ensemble',
@@ -102,7 +115,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
     ],
   },
   etcd: {
-    about: ['An etcd cluster of three.', REPLACES, ADDRESSES],
+    about: ['An etcd cluster of three.', REPLACES, ...forEnsemble('etcd')],
     groups: [
       ensemble(
         'etcd',
@@ -113,7 +126,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
     ],
   },
   web: {
-    about: ['Web servers, all alike, over three zones.', REPLACES, ON_AWS],
+    about: ['Web servers, all alike, over three zones.', REPLACES, ...ON_AWS],
     groups: [
       {
         id: 'web',

@@ -7,6 +7,7 @@ import { flavorRegistry } from '../flavors/index.js';
 import type { ControlPlane } from './control-plane.js';
 import { GroupResource } from './functions/group-resource.js';
 import { type Team, teamName } from './teams.js';
+import { warnOfObstacles } from './warn-of-obstacles.js';
 
 /** The options of a `Group` on EC2. */
 export interface GroupProps {
@@ -106,6 +107,7 @@ export class Group extends Construct {
         ...this.#again(),
       ],
     });
+    warnOfObstacles(this, this.groupId, properties, controlPlane.nodeRole);
     const provider = GroupResource.in(Stack.of(this), controlPlane, props.team);
     const destroys = removalPolicy === RemovalPolicy.DESTROY;
     if (destroys && props.team === undefined) provider.allowDestroy();

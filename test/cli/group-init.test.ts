@@ -32,6 +32,12 @@ describe('group init', () => {
     },
   );
 
+  it('says what a cluster needs on AWS', async () => {
+    expect((await run('group init etcd')).out).toMatch(
+      /fill in:.*# ImageId: Ubuntu.*# IamInstanceProfile: .*"member".*# LogicalIDs: /s,
+    );
+  });
+
   it.each(STARTING_KINDS)('explains every key for %s at its first occurrence', async (kind) => {
     const lines = (await run(`group init ${kind}`)).out.split('\n');
     const seen = new Set<string>();

@@ -22,10 +22,13 @@ const LOOSE = `{ID: web, Properties: {Allocation: {Size: 2}, Instance: {Plugin: 
 /** The quickstart as it was released, before it retried the installation. */
 const QUICKSTART = textOf('aws-quickstart.yaml').replace(/until (dnf install -y nginx); .*/, '$1');
 
+/** The local demo as it was released, before it named instance profiles. */
+const demo = (file: string): string => textOf(file).replace(/"IamInstanceProfile".*/g, '');
+
 /** Instances carry these as a tag. Another hash for the same document would replace them all. */
 it.each([
   [QUICKSTART, ['utglr2rnwrkhlirtnhur6pfmzqdq354q']],
-  ['broken.json', ['x5c247tbsqkv4e5phhnppbbs3t7plb5i']],
+  [demo('broken.json'), ['x5c247tbsqkv4e5phhnppbbs3t7plb5i']],
   ['cattle.yaml', ['ye73jrcuukn3rwgcwykpyqtsnx3uyh3k']],
   ['combo.yaml', ['d4trsgua5mssdw57lyht2dpk4i42xvag']],
   ['containerd.json', ['fprlcbm6w57fle26ts6dt22yqduyhum7']],
@@ -34,8 +37,8 @@ it.each([
   ['mixed.yaml', ['7jxesq3orjbn7ou3cknx2qbd2edmifve']],
   ['mysql.json', ['dki2ifnc6e57fk2rng6keh2sag6yul4x']],
   ['pets.json', ['znfrmolrcc64cf74ynmgn7owx53rzwfy']],
-  ['quickstart.json', ['2zoglu4kdwyh2gsbwuo5oddc3i5xkfjq', 'l6cskdtxlnwocvmt3625vooydg3xclsi']],
-  ['rolling.json', ['xbgkmvoq66wcw4wgnhlddyi57ejixdke']],
+  [demo('quickstart.json'), ['2zoglu4kdwyh2gsbwuo5oddc3i5xkfjq', 'l6cskdtxlnwocvmt3625vooydg3xclsi']],
+  [demo('rolling.json'), ['xbgkmvoq66wcw4wgnhlddyi57ejixdke']],
   ['several-groups.json', ['tbppf3yzhauaywmq7pxvklchsutyprtn', 'pj7i4nwujf6jvbskamy6agnvsnk43xnf']],
   ['swarm.json', ['y3c3nfwm53wsotsl2lswjjidinpssnca', 'fl2epdntsko4gwwlsdz6i36f2dx7gltu']],
   ['v1-form.yaml', ['gjrpabiqgl3wgz6z5ibfy54naiv6bojp', 'hlylgpww2fiuz3krixs7npqvc3q5c4pq']],

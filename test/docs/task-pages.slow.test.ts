@@ -122,7 +122,7 @@ const TASKS: Readonly<Record<string, Task>> = {
   'capacity.md#Instance types': {
     check: ({ running }) => {
       expect(running('transcoders')).toHaveLength(6);
-      expect(new Set(running('transcoders').map(({ instanceType }) => instanceType)).size).toBeGreaterThan(1);
+      for (const { instanceType } of running('transcoders')) expect(instanceType).toMatch(/^m\d\w*\.large$/);
     },
   },
   'traffic.md#Fixed addresses': {

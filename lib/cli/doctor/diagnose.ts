@@ -7,6 +7,7 @@ import { Failure, invalid } from '../failure.js';
 import { type Account, type AccountClients, accountOn } from './account.js';
 import { checkNodeRoles, checkVolumeKeys } from './check-access.js';
 import { checkBootstrap, checkDocuments, checkLambda, checkServiceRoles } from './check-account.js';
+import { checkBoot } from './check-boot.js';
 import { checkNetwork } from './check-network.js';
 import { checkTopic } from './check-topic.js';
 import { checkVcpus } from './check-vcpus.js';
@@ -62,6 +63,7 @@ export async function diagnose(
     checkNetwork(account, existing),
     unborn.length === 0 ? [] : createdByStack(unborn),
     checkNodeRoles(account, existing, plane),
+    checkBoot(account, all),
     checkVolumeKeys(account, existing, plane),
   ]);
   return { region: account.region, findings: findings.flat() };

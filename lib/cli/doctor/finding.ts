@@ -10,6 +10,7 @@ export type CheckName =
   | 'documents'
   | 'service-roles'
   | 'network'
+  | 'image'
   | 'node-role'
   | 'volume-key';
 

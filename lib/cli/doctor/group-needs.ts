@@ -33,6 +33,7 @@ export interface GroupNeeds {
   readonly securityGroups: readonly string[];
   /** Absent where the subnet decides. */
   readonly publicAddress: boolean | undefined;
+  readonly image: string | undefined;
   /** Name or ARN; absent for the control plane's own. */
   readonly profile: string | undefined;
   /** The name or ID of the launch template. With one, the control plane adds no profile of its own. */
@@ -68,6 +69,7 @@ export async function needsOf(account: Account, spec: GroupSpec): Promise<GroupN
     interfaces: Object.values(properties.NetworkInterfaceIds ?? {}),
     securityGroups: first?.Groups ?? input.SecurityGroupIds ?? input.SecurityGroups ?? [],
     publicAddress: first?.AssociatePublicIpAddress,
+    image: input.ImageId,
     profile: input.IamInstanceProfile?.Arn ?? input.IamInstanceProfile?.Name,
     template: own.LaunchTemplate?.LaunchTemplateName ?? own.LaunchTemplate?.LaunchTemplateId,
     disks: [

@@ -6,7 +6,7 @@ import { Group } from '../group.js';
 import type { ClusterRole } from '../iam/cluster-statements.js';
 import { NodeRole } from '../node-role.js';
 import type { ClusterNetwork } from './cluster-network.js';
-import { amazonLinuxFor, missingOnAmazonLinux } from './default-image.js';
+import { amazonLinuxFor } from './default-image.js';
 
 /** The instances of one group of a cluster. */
 export interface ClusterNodes {
@@ -111,11 +111,6 @@ export class ClusterGroup extends Construct {
       Annotations.of(this).addWarningV2(
         'holdfast:metadataHopLimit',
         `containers on the nodes of group "${groupId}" may be able to use the node's role, and so read the ${props.role} join token: set metadataHopLimit to 1. That replaces running instances; to keep them, acknowledge this warning`,
-      );
-    for (const missing of nodes.image === undefined ? missingOnAmazonLinux(props.flavor) : [])
-      Annotations.of(this).addWarningV2(
-        'holdfast:defaultImage',
-        `the nodes of group "${groupId}" cannot start unless a boot script installs their software: ${missing}`,
       );
     this.group = new Group(this, 'Group', {
       controlPlane,

@@ -100,6 +100,7 @@ beforeEach(() => {
     .on(GetFunctionConfigurationCommand)
     .resolves({ Role: LAUNCHER, Environment: { Variables: { HOLDFAST_TOPIC_ARN: 'arn:topic' } } });
   ec2.on(EC2.DescribeInstancesCommand).resolves({});
+  ec2.on(EC2.DescribeImagesCommand).resolves({});
   ec2
     .on(EC2.DescribeInstanceTypesCommand)
     .callsFake(({ InstanceTypes }: EC2.DescribeInstanceTypesRequest) => ({
@@ -205,6 +206,14 @@ it.each([
   expect(await lines('alarms')).toMatch(
     new RegExp(`^warning .*reach nobody. ${step}.*--topic-arn arn:topic `),
   );
+});
+
+it.each([
+  [true, /^warning group web: .*Debian has no SSM agent/],
+  [false, /^$/],
+])('recognizes a stock image by its name only if it is public (%s)', async (Public, expected) => {
+  ec2.on(EC2.DescribeImagesCommand).resolves({ Images: [{ Name: 'debian-13-amd64-20260101-1', Public }] });
+  expect(await lines('image')).toMatch(expected);
 });
 
 describe('vCPUs', () => {
@@ -380,7 +389,8 @@ it('checks what a synthesized template needs, and exits with 1 when it does not 
   expect(stdout).toMatch(/^failed +vCPUs, standard on-demand: the quota is 5; the groups need 6/m);
   expect(stdout).toMatch(/^failed +SSM documents: 499 of 500 are in use, and the deployment creates 2\./m);
   expect(stdout).toMatch(/^not checked +subnets, roles and keys \(web\)/m);
-  expect(stdout).toContain('eu-west-1: 2 ok, 2 failed, 1 not checked');
+  expect(stdout).toMatch(/^warning +group web: .*default role/m);
+  expect(stdout).toContain('eu-west-1: 2 ok, 1 warning, 2 failed, 1 not checked');
   expect(exitCode).toBe(1);
 });
 

@@ -244,7 +244,7 @@ describe('a swarm in one construct', () => {
       new ClusterGroup(stack, id, {
         ...{ controlPlane, network, cluster: 'shop', role: 'member', flavor: Object(flavor) },
         nodes: { size: ['10.0.0.10', '10.0.64.10', '10.0.128.10'], ...nodes },
-      }).node.metadata
+      }).group.node.metadata
         .flatMap(({ type, data }) => (type === 'aws:cdk:warning' ? [data] : []))
         .join();
     const flavor = (Plugin: string, more = {}) => ({ Plugin, Properties: { Cluster: 'shop', ...more } });
@@ -252,7 +252,7 @@ describe('a swarm in one construct', () => {
       /group "a" cannot start.*"etcd".*or set Archive.*holdfast:defaultImage/,
     );
     expect(warnings('b', { Plugin: 'combo', Properties: [flavor('zookeeper')] })).toContain('"zookeeper"');
-    expect(warnings('c', flavor('mysql'))).toContain('nodes.image');
+    expect(warnings('c', flavor('mysql'))).toContain('use Ubuntu');
     expect(warnings('d', flavor('etcd'), { image: 'ami-0abc' })).toBe('');
     const Archive = { URL: 'https://example.com/etcd.tar.gz', SHA256: 'a'.repeat(64) };
     expect(warnings('e', flavor('etcd', { Archive }))).toBe('');

@@ -1,0 +1,47 @@
+import { Annotations, CfnDynamicReference, CfnParameter, Reference, Stack, Tokenization } from 'aws-cdk-lib';
+import type { Construct } from 'constructs';
+import { bootObstacles } from '../config/ec2/boot-obstacles.js';
+import { flavorRegistry } from '../flavors/index.js';
+import type { NodeRole } from './node-role.js';
+
+const WARNING_IDS = { role: 'holdfast:defaultRole', image: 'holdfast:defaultImage' } as const;
+
+/** Warns if a group's role or image keeps its instances from working. The properties have not been validated yet. */
+export function warnOfObstacles(
+  scope: Construct,
+  id: string,
+  properties: unknown,
+  defaultRole: NodeRole,
+): void {
+  const { Instance, Flavor } = Object(properties);
+  const input = Instance?.Properties?.RunInstancesInput;
+  if (typeof input !== 'object' || input === null || Tokenization.isResolvable(input)) return;
+  const { Arn, Name } = input.IamInstanceProfile ?? {};
+  const isDefault = Arn === defaultRole.instanceProfileArn || Name === defaultRole.instanceProfileName;
+  const RunInstancesInput = {
+    ...input,
+    ImageId: aliasOf(scope, input.ImageId),
+    ...(isDefault && { IamInstanceProfile: undefined }),
+  };
+  const known = {
+    Flavor,
+    Instance: { ...Instance, Properties: { ...Instance.Properties, RunInstancesInput } },
+  };
+  for (const { kind, message } of bootObstacles(known, flavorRegistry()))
+    Annotations.of(scope).addWarningV2(
+      WARNING_IDS[kind],
+      `the nodes of group "${id}" cannot start: ${message}`,
+    );
+}
+
+/** The CDK's `MachineImage` reads a public SSM parameter through a parameter of the stack. A dynamic reference can name one too. */
+function aliasOf(scope: Construct, image: unknown): unknown {
+  if (typeof image !== 'string') return image;
+  const [token] = Tokenization.reverseString(image).tokens;
+  if (token && Reference.isReference(token) && token.target instanceof CfnParameter)
+    return `resolve:ssm:${token.target.default}`;
+  return String(token instanceof CfnDynamicReference ? Stack.of(scope).resolve(token) : image).replace(
+    '{{',
+    '',
+  );
+}
