@@ -1,9 +1,6 @@
 import { GetMetricDataCommand } from '@aws-sdk/client-cloudwatch';
-import { EC2ServiceException } from '@aws-sdk/client-ec2';
-import { describeTypes } from '../../lib/aws/ec2/find-types.js';
 import { OTHERS } from '../../lib/core/base/patience.js';
 import type { Clients } from './clients.js';
-import type { Made } from './documents.js';
 import type { Belief } from './judge.js';
 import { type Asked, ask } from './questions.js';
 
@@ -37,17 +34,9 @@ async function timeFullPage(cloudwatch: Clients['cloudwatch']): Promise<number |
 }
 
 /** Tries the paged reads whose limits AWS does not document. */
-export async function askLargeReads(asked: Asked & Made): Promise<void> {
-  const { cloudwatch, ec2 } = asked.clients;
+export async function askLargeReads(asked: Asked): Promise<void> {
+  const { cloudwatch } = asked.clients;
   await ask(asked, 'fullPageSeconds', () => timeFullPage(cloudwatch));
-  await ask(asked, 'typesWithMaxResults', async () => {
-    try {
-      return (await describeTypes(ec2, [asked.instanceType])).length === 1 ? 'accepted' : 'no type';
-    } catch (error) {
-      if (error instanceof EC2ServiceException) return error.name;
-      throw error;
-    }
-  });
 }
 
 export const LARGE_READ_BELIEFS: readonly Belief[] = [
@@ -59,13 +48,5 @@ export const LARGE_READ_BELIEFS: readonly Belief[] = [
       "GetMetricData from this machine, for two weeks of the account's vCPU usage with gaps filled; stored points may be slower",
     expected: { atMost: OTHERS.answerMs / 1000, unit: 's' },
     seen: ({ answers }) => answers.fullPageSeconds,
-  },
-  {
-    name: 'MaxResults with a list of types',
-    says: 'DescribeInstanceTypes accepts MaxResults beside InstanceTypes',
-    source: 'EC2 API Reference: it forbids the combination for DescribeInstances, but not here',
-    observed: 'the call that a commit makes',
-    expected: { is: 'accepted' },
-    seen: ({ answers }) => answers.typesWithMaxResults,
   },
 ];

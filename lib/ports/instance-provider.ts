@@ -193,10 +193,13 @@ export interface MissingResource extends Pick<DryRunFailure, 'code' | 'message'>
 export interface PinResolver {
   /**
    * Takes a group's Properties, or only its instance plugin's. The paths of issues are relative to that argument.
-   * A deleted subnet keeps its facts from `known`, as long as another declared subnet exists.
+   * A deleted subnet keeps its facts from `known`, as long as another declared subnet exists. `warnings` are for the plan, and must not be stored.
    * @throws {InvalidInputError} naming the alias, template, subnet or interface that does not exist.
    */
-  resolve(properties: Json, choice?: TypeChoice & { readonly known?: readonly Subnet[] }): Promise<Pins>;
+  resolve(
+    properties: Json,
+    choice?: TypeChoice & { readonly known?: readonly Subnet[] },
+  ): Promise<Pins & { readonly warnings?: readonly string[] }>;
   /**
    * The id of the image that an instance plugin's properties launch under these pins, if it is a Windows image.
    * @throws {RefusedError} when the caller may not describe images.

@@ -27,11 +27,11 @@ export const lookUpNames = async (
   stored = before,
 ): Promise<LookedUp> => {
   const choice = { bySize: keepsOrderBySize(stored, spec), known: before?.pins.subnets ?? [] };
-  const pins = await resolved(runtime, { spec, properties }, choice);
+  const { warnings = [], ...pins } = await resolved(runtime, { spec, properties }, choice);
   const newest = resolvedOf({ properties, pins });
   const { imagesFrom } = spec;
   if (imagesFrom === undefined || Object.keys(newest).length === 0)
-    return { pins, newest, says: [], issues: [] };
+    return { pins, newest, says: [], warnings, issues: [] };
   const { group, healthySeconds } = imagesFrom;
   const other = await runtime.store.read(group);
   // The other group may have converged before any pass recorded its images. A pass records them now.
@@ -61,6 +61,7 @@ export const lookUpNames = async (
     pins: { ...launched, ...(types && { types }) },
     newest,
     says,
+    warnings,
     issues: before === undefined || unproved.length === 0 ? [] : [{ path: 'Properties.ImagesFrom', message }],
   };
 };
@@ -77,7 +78,7 @@ const resolved = async (
   runtime: Runtime,
   { spec, properties }: Pick<ParsedSpec, 'spec' | 'properties'>,
   choice: Parameters<Runtime['pins']['resolve']>[1],
-): Promise<Pins> => {
+): ReturnType<Runtime['pins']['resolve']> => {
   try {
     return await runtime.pins.resolve(properties, choice);
   } catch (error) {

@@ -12,7 +12,7 @@ import type { JsonObject } from '../../core/base/json.js';
 import type { PinnedType } from '../../core/spec/group-spec.js';
 import { effectiveRequirements } from '../../core/spec/instance-types.js';
 
-/** DescribeInstanceTypes takes this many types, and returns this many in a page. */
+/** DescribeInstanceTypes takes this many types. */
 const TYPES_PER_CALL = 100;
 const PAGE = 1_000;
 
@@ -32,7 +32,8 @@ export async function describeTypes(
 ): Promise<readonly TypeFacts[]> {
   const found = new Map<string, TypeFacts>();
   for (const some of chunks(names, TYPES_PER_CALL)) {
-    const input = { InstanceTypes: [...some] as _InstanceType[], MaxResults: TYPES_PER_CALL };
+    // EC2 may refuse a list together with `MaxResults` (Developer Guide, "Query requests", on pagination).
+    const input = { InstanceTypes: [...some] as _InstanceType[] };
     for await (const { InstanceTypes = [] } of paginateDescribeInstanceTypes({ client }, input))
       for (const { InstanceType: name = '', ProcessorInfo, VCpuInfo, MemoryInfo, ...type } of InstanceTypes) {
         // Old types list i386 beside x86_64.
@@ -56,6 +57,8 @@ interface Matching {
   readonly types: readonly TypeFacts[];
   /** How many types meet the requirements in the region. */
   readonly inRegion: number;
+  /** A zone that lacks most of the types that all others offer, and their number. */
+  readonly smallZone?: { readonly zone: string; readonly inOthers: number } | undefined;
 }
 
 /** Asks EC2 for the types that meet a document's `InstanceRequirements`. */
@@ -77,16 +80,23 @@ export async function matchingTypes(
   const names = new Set<string>();
   for await (const { InstanceTypes = [] } of pages)
     for (const { InstanceType } of InstanceTypes) if (InstanceType !== undefined) names.add(InstanceType);
-  const offered = zones.length === 0 ? [...names] : await offeredInAll(client, [...names], zones);
-  return { types: await describeTypes(client, offered), inRegion: names.size };
+  const offers = await offersOf(client, zones.length === 0 ? [] : [...names], zones);
+  const inAll = (some: readonly string[]) =>
+    [...names].filter((name) => some.every((zone) => offers.has(`${name} ${zone}`)));
+  // A type that one zone lacks would pull the group into the others.
+  const offered = inAll(zones);
+  const smallZone = zones
+    .map((zone) => ({ zone, inOthers: inAll(zones.filter((it) => it !== zone)).length }))
+    .find(({ inOthers }) => inOthers > 2 * offered.length);
+  return { types: await describeTypes(client, offered), inRegion: names.size, smallZone };
 }
 
-/** A type that one zone lacks would pull the group into the others. */
-async function offeredInAll(
+/** Each offering as `type zone`. */
+async function offersOf(
   client: EC2Client,
   names: readonly string[],
   zones: readonly string[],
-): Promise<readonly string[]> {
+): Promise<ReadonlySet<string>> {
   const offers = new Set<string>();
   for (const some of chunks(names, TYPES_PER_CALL)) {
     const Filters = [
@@ -101,7 +111,7 @@ async function offeredInAll(
       for (const { InstanceType, Location } of InstanceTypeOfferings)
         offers.add(`${InstanceType} ${Location}`);
   }
-  return names.filter((name) => zones.every((zone) => offers.has(`${name} ${zone}`)));
+  return offers;
 }
 
 /**

@@ -42,6 +42,8 @@ export function pinResolver({ ec2, ssm }: { readonly ec2: EC2Client; readonly ss
       const wanted = isNeeded ? declared.ids : [];
       const template = asObject(input.LaunchTemplate);
       const own = texts(properties.NetworkInterfaceIds);
+      const warnings: string[] = [];
+      const warn = (warning: string) => void warnings.push(warning);
       const [images, version, facts, interfaces] = await Promise.all([
         allPinnedImages(ssm, properties, path),
         templateVersion(ec2, template, `${path}RunInstancesInput.LaunchTemplate`, spot),
@@ -67,8 +69,10 @@ export function pinResolver({ ec2, ssm }: { readonly ec2: EC2Client; readonly ss
             throw error;
           }),
         bySize,
+        subnets: facts,
+        warn,
       });
-      return { ...pins, ...types };
+      return { ...pins, ...types, ...(warnings.length > 0 && { warnings }) };
     },
     windowsImage: async (properties, pins) => {
       const image = await launchedImage(ec2, asObject(withoutNulls(properties)), pins);

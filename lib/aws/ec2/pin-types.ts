@@ -22,6 +22,8 @@ export interface TypeQuestion {
   /** Reads the image that a type would be launched with; `undefined` when it is not known. */
   readonly imageOf: (type: PinnedType) => Promise<Image | undefined>;
   readonly bySize: boolean;
+  readonly subnets: Pins['subnets'];
+  readonly warn: (warning: string) => void;
 }
 
 /**
@@ -64,7 +66,7 @@ export async function pinnedTypes(
 const requiredTypes = async (
   ec2: EC2Client,
   requirements: JsonObject,
-  { properties, zones, imageArchitecture, bySize }: TypeQuestion,
+  { properties, zones, imageArchitecture, bySize, subnets, warn }: TypeQuestion,
   path: string,
 ): Promise<readonly TypeFacts[]> => {
   const invalid = (message: string) => new InvalidInputError([{ path, message }]);
@@ -74,7 +76,14 @@ const requiredTypes = async (
     throw invalid(
       'the image was not found, or is neither x86_64 nor arm64; check it, or set ArchitectureTypes',
     );
-  const { types, inRegion } = await matchingTypes(ec2, requirements, architectures, zones);
+  const { types, inRegion, smallZone } = await matchingTypes(ec2, requirements, architectures, zones);
+  if (smallZone !== undefined) {
+    const { zone, inOthers } = smallZone;
+    const ids = subnets.filter((it) => it.zone === zone).map(({ id }) => id);
+    warn(
+      `${path}: ${zone} offers only ${types.length} of the ${inOthers} instance types that would fit, and the group uses no others; leave out or replace ${ids.join(', ') || 'that zone'}`,
+    );
+  }
   if (types.length > 0) return types.toSorted(byPreference(bySize));
   throw invalid(
     inRegion === 0

@@ -143,7 +143,8 @@ export const describeImages =
         ({ id, name, architecture, rootDevice, imdsSupport, platform, bootMode, lacksEna }) => ({
           ImageId: id,
           Name: name,
-          Architecture: architecture,
+          // A made-up image boots on any type, but EC2 always names an architecture.
+          Architecture: architecture ?? 'x86_64',
           ...(platform && { Platform: 'Windows' as const }),
           ...(bootMode && { BootMode: bootMode }),
           ...(!lacksEna && { EnaSupport: true }),
