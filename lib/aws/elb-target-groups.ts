@@ -23,6 +23,15 @@ export function elbTargetGroups(client: ElasticLoadBalancingV2Client): TargetGro
     client.send(new RegisterTargetsCommand(targets(targetGroup, ids)));
   const deregister = (targetGroup: string, ids: readonly InstanceId[]) =>
     client.send(new DeregisterTargetsCommand(targets(targetGroup, ids)));
+  const describe = async (targetGroup: string) => {
+    try {
+      return (await client.send(new DescribeTargetGroupsCommand({ TargetGroupArns: [targetGroup] })))
+        .TargetGroups?.[0];
+    } catch (error) {
+      if (codeOf(error).startsWith('AccessDenied')) throw new RefusedError(wordsOf(error));
+      throw elbError(targetGroup, error);
+    }
+  };
   return {
     register: (targetGroup, ids) => each(targetGroup, ids, register),
     deregister: (targetGroup, ids) => each(targetGroup, ids, deregister),
@@ -36,17 +45,9 @@ export function elbTargetGroups(client: ElasticLoadBalancingV2Client): TargetGro
         throw elbError(targetGroup, error);
       }
     },
-    balancer: async (targetGroup) => {
-      try {
-        const { TargetGroups } = await client.send(
-          new DescribeTargetGroupsCommand({ TargetGroupArns: [targetGroup] }),
-        );
-        return TargetGroups?.[0]?.LoadBalancerArns?.[0]?.split(':loadbalancer/')[1];
-      } catch (error) {
-        if (codeOf(error).startsWith('AccessDenied')) throw new RefusedError(wordsOf(error));
-        throw elbError(targetGroup, error);
-      }
-    },
+    balancer: async (targetGroup) =>
+      (await describe(targetGroup))?.LoadBalancerArns?.[0]?.split(':loadbalancer/')[1],
+    targetType: async (targetGroup) => (await describe(targetGroup))?.TargetType,
   };
 }
 

@@ -38,4 +38,6 @@ export interface TargetGroups {
    * @throws {RefusedError} when permission is denied.
    */
   balancer(targetGroup: string): Promise<string | undefined>;
+  /** The kind of its targets, such as `instance` or `ip`. @throws {RefusedError} when permission is denied. */
+  targetType(targetGroup: string): Promise<string | undefined>;
 }

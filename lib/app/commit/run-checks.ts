@@ -99,7 +99,8 @@ const CHECKS = {
       ? {}
       : checkInterfaces(runtime, before, revision, { records, adopted: adoption.ids }),
   volumes: (commit, runtime) => explainVolumes(runtime, commit),
-  targetGroups: ({ before, revision }, runtime) => checkTargetGroups(runtime, before, revision),
+  targetGroups: ({ before, revision, origin }, runtime) =>
+    checkTargetGroups(runtime, before, revision, origin),
   loads: ({ before, revision, records }, runtime) => checkLoads(runtime, before, revision, records),
   forecast: ({ record, before, revision, records }, runtime) =>
     checkShort(runtime, record, before, revision, records),

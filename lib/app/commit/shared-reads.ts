@@ -68,7 +68,11 @@ export const sharedReads = (
       windowsImage: (...question) => windowsImage(question),
     },
     alarmReader: { ...alarmReader, states: memoize(String, (names) => alarmReader.states(names)) },
-    targetGroups: { ...targetGroups, health: memoize(String, (arn) => targetGroups.health(arn)) },
+    targetGroups: {
+      ...targetGroups,
+      health: memoize(String, (arn) => targetGroups.health(arn)),
+      targetType: memoize(String, (arn) => targetGroups.targetType(arn)),
+    },
     functions: {
       ...functions,
       call: (name, input) => (isDryRun(input) ? dryRun(input.dryRun) : functions.call(name, input)),

@@ -86,6 +86,8 @@ export function localElb(world: ElbWorld): LocalElb {
     const group = find(TargetGroupArn);
     const ids = idsOf(Targets);
     for (const id of ids) {
+      if ((group.type ?? 'instance') !== 'instance')
+        throw invalid(`'${id}' is not a target of the type '${group.type}'`);
       const instance = world.instance(id);
       if (instance === undefined) throw invalid(`Instance ID '${id}' is not valid`);
       if (instance.state !== 'running')

@@ -61,8 +61,11 @@ const checkPools = async (
 ): Promise<Findings> => {
   const failures: PoolFailure[] = [];
   let hasOthers = false;
+  let isSpot = false;
   for (const pools of poolsToValidate(revision.pins, revision.pools)) {
     const request = renderLaunch(runtime, revision, slot, [], false, pools[0]?.instanceType);
+    isSpot =
+      isJsonObject(request.InstanceMarketOptions) && request.InstanceMarketOptions.MarketType === 'spot';
     const found = await failuresOf(runtime, {
       request,
       pools: [...pools, ...spotPools({ ...revision, pools })],
@@ -74,7 +77,10 @@ const checkPools = async (
   }
   const avoided = failures.filter((it) => hasOthers && !it.failure.inconclusive && isTolerated(it));
   return mergeFindings([
-    judge(failures.filter((it) => !avoided.includes(it))),
+    judge(
+      failures.filter((it) => !avoided.includes(it)),
+      isSpot,
+    ),
     { warnings: (judge(avoided).issues ?? []).map(({ message }) => `${message}; the other pools are used`) },
   ]);
 };
@@ -181,9 +187,11 @@ export const dryRun = async (runtime: Runtime, question: DryRunQuestion): Promis
   return failures;
 };
 
-const judge = (failures: readonly PoolFailure[]): Findings => {
+const judge = (failures: readonly PoolFailure[], isSpot = false): Findings => {
   const describe = ({ pool, failure }: PoolFailure): string => {
-    const where = [pool.subnet, pool.instanceType].filter(Boolean).join(', ');
+    const where = [pool.subnet, pool.instanceType, (isSpot || pool.market === 'spot') && 'Spot']
+      .filter(Boolean)
+      .join(', ');
     return `${failure.code}${where ? ` (${where})` : ''}: ${failure.message}`;
   };
   const distinct = (list: readonly PoolFailure[]): readonly string[] => [...new Set(list.map(describe))];

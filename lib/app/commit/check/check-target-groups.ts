@@ -2,12 +2,17 @@ import type { Revision } from '../../../core/spec/group-spec.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import type { Runtime } from '../../runtime.js';
 import type { Findings } from '../findings.js';
+import type { Origin } from '../origin.js';
 
-/** A missing target group is refused; an unreadable one warns. Only new ones are checked, so a commit can fix a group that lost one. */
+/**
+ * Refuses a target group that is missing or takes no instances, and warns of an unreadable one. Only new ones are checked, so a commit
+ * can fix a group that lost one.
+ */
 export const checkTargetGroups = async (
   runtime: Pick<Runtime, 'targetGroups'>,
   before: Revision | undefined,
   revision: Revision,
+  origin: Pick<Origin, 'pins'>,
 ): Promise<Findings> => {
   const named = revision.targetGroups ?? [];
   const known = before?.targetGroups ?? [];
@@ -24,5 +29,17 @@ export const checkTargetGroups = async (
   const warnings = [...results].flatMap(([arn, result]) =>
     result.kind === 'unreadable' ? [`target group "${arn}" could not be read: ${result.reason}`] : [],
   );
+  for (const [arn, { kind }] of results) {
+    if (kind === 'missing' || kind === 'unreadable') continue;
+    const type = await runtime.targetGroups.targetType(arn).catch((error: Error) => {
+      warnings.push(`the type of target group "${arn}" could not be read: ${error.message}`);
+    });
+    if (!type || type === 'instance') continue;
+    const message = `target group "${arn}" has the target type "${type}"; name one with the type "instance"`;
+    // A rollback repeats a stored revision, which an earlier release may have accepted.
+    if (origin.pins !== undefined) warnings.push(message);
+    else
+      issues.push({ path: `Properties.Instance.Properties.TargetGroupARNs[${named.indexOf(arn)}]`, message });
+  }
   return { issues, warnings };
 };
