@@ -28,9 +28,21 @@ export const groupWarnings = (
   ...windowWarnings(spec),
   ...scalingWarnings(spec),
   ...spotWarnings(spec),
-  ...(instancePluginOf(spec) === undefined ? requirementWarnings(spec.instance.properties) : []),
+  ...(instancePluginOf(spec) === undefined
+    ? [...requirementWarnings(spec.instance.properties), ...protectionWarnings(spec)]
+    : []),
   ...bootObstacles(pluginsOf(spec), flavors).map(({ message }) => message),
 ];
+
+/** EC2 User Guide, "Enable stop protection for your EC2 instances". The key is released, so it is not refused. */
+const protectionWarnings = ({ instance: { properties } }: Pick<GroupSpec, 'instance'>): readonly string[] =>
+  isJsonObject(properties) &&
+  isJsonObject(properties.RunInstancesInput) &&
+  properties.RunInstancesInput.DisableApiStop
+    ? [
+        'Instance.Properties.RunInstancesInput.DisableApiStop: EC2 then also refuses to terminate the instances, so repairs and rollouts get stuck; remove it',
+      ]
+    : [];
 
 const USER_DATA = 'Instance.Properties.RunInstancesInput.UserData';
 

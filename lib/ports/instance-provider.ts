@@ -63,7 +63,12 @@ export interface LaunchPacer {
 /** The result for one instance: `ending` if EC2 reports shutting-down or terminated. A refusal has EC2's message. */
 export type TerminateOutcome =
   | { readonly id: InstanceId; readonly kind: 'ending'; readonly state: 'shutting-down' | 'terminated' }
-  | { readonly id: InstanceId; readonly kind: 'blocked'; readonly reason: string }
+  | {
+      readonly id: InstanceId;
+      readonly kind: 'blocked';
+      readonly reason: string;
+      readonly stopProtected?: true;
+    }
   /** A plugin has begun to destroy it, and only a later read shows whether it has. */
   | { readonly id: InstanceId; readonly kind: 'accepted' }
   | { readonly id: InstanceId; readonly kind: 'not-found' }

@@ -199,16 +199,28 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     steps: [DESTROY],
     except: { ceilings: true },
   },
-  'termination-refused': {
-    group: web,
-    begin: async (world, [member]) => {
-      world.others.protect(member);
-      await world.api('Group.ReplaceInstances', { ID, Instances: [member] });
-      return { account: { protection: () => world.others.protect(member, false) }, mayLoseData };
+  'termination-refused': [
+    {
+      group: web,
+      begin: async (world, [member]) => {
+        world.others.protect(member);
+        await world.api('Group.ReplaceInstances', { ID, Instances: [member] });
+        return { account: { protection: () => world.others.protect(member, false) }, mayLoseData };
+      },
+      steps: ['account protection'],
+      except: { ceilings: true },
     },
-    steps: ['account protection'],
-    except: { ceilings: true },
-  },
+    {
+      group: spreadCattle(ID, 3, { run: { DisableApiStop: true } }),
+      begin: async (world, [member]) => {
+        await world.api('Group.ReplaceInstances', { ID, Instances: [member] });
+        return { account: { protection: () => world.others.protect(member, false) }, mayLoseData };
+      },
+      shows: '--no-disable-api-stop',
+      steps: ['account protection'],
+      except: { ceilings: true },
+    },
+  ],
   'tags-lost': {
     group: web,
     begin: (world, members) => {

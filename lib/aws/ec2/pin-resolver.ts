@@ -46,7 +46,7 @@ export function pinResolver({ ec2, ssm }: { readonly ec2: EC2Client; readonly ss
       const warn = (warning: string) => void warnings.push(warning);
       const [images, version, facts, interfaces] = await Promise.all([
         allPinnedImages(ssm, properties, path),
-        templateVersion(ec2, template, `${path}RunInstancesInput.LaunchTemplate`, spot),
+        templateVersion(ec2, template, `${path}RunInstancesInput.LaunchTemplate`, spot, warn),
         describeSubnets(ec2, wanted, `${path}${declared.path}`, known),
         pinnedInterfaces(ec2, own, path),
       ]);
@@ -190,6 +190,7 @@ const templateVersion = async (
   template: JsonObject,
   path: string,
   spot: boolean,
+  warn: (warning: string) => void,
 ): Promise<string | undefined> => {
   const { LaunchTemplateId: id, LaunchTemplateName: name, Version: version = '$Default' } = template;
   if (typeof id !== 'string' && typeof name !== 'string') return undefined;
@@ -206,6 +207,11 @@ const templateVersion = async (
         path,
         `version ${number} sets InstanceMarketOptions, which Spot of the group says: name one without`,
       );
+    for (const key of ['DisableApiStop', 'DisableApiTermination'] as const)
+      if (data?.[key])
+        warn(
+          `${path}: version ${number} sets ${key}, with which EC2 refuses to terminate the instances; name one without`,
+        );
     if (number !== undefined) return isNumber ? undefined : String(number);
   } catch (error) {
     if (!(error instanceof EC2ServiceException) || ec2Meaning(error) !== undefined) throw refusedOr(error);

@@ -40,7 +40,13 @@ const outcomeOf = (id: InstanceId, error: unknown): TerminateOutcome => {
     case 'unanswered':
       return { id, kind: 'later', reason };
     default:
-      if (error instanceof EC2ServiceException) return { id, kind: 'blocked', reason };
-      throw error;
+      if (!(error instanceof EC2ServiceException)) throw error;
+      // Both kinds of protection have the code `OperationNotPermitted`.
+      return {
+        id,
+        kind: 'blocked',
+        reason,
+        ...(reason.includes('disableApiStop') && { stopProtected: true }),
+      };
   }
 };

@@ -150,7 +150,7 @@ const GROUP: FieldsOf<AutoScalingGroup> = {
 /** A template that is referred to carries all its fields over; these are the fates in one that is written out. */
 const TEMPLATE: FieldsOf<ResponseLaunchTemplateData> = {
   ...carried('ImageId', 'InstanceType', 'KernelId', 'RamDiskId', 'KeyName', 'EbsOptimized', 'UserData'),
-  ...carried('SecurityGroupIds', 'SecurityGroups', 'InstanceInitiatedShutdownBehavior', 'DisableApiStop'),
+  ...carried('SecurityGroupIds', 'SecurityGroups', 'InstanceInitiatedShutdownBehavior'),
   IamInstanceProfile: carried('Arn', 'Name'),
   BlockDeviceMappings: {
     ...carried('DeviceName', 'VirtualName', 'NoDevice'),
@@ -228,7 +228,7 @@ const TEMPLATE: FieldsOf<ResponseLaunchTemplateData> = {
   ),
   MaintenanceOptions: carried('AutoRecovery'),
   NetworkPerformanceOptions: carried('BandwidthWeighting'),
-  ...{ InstanceRequirements: NAMED, DisableApiTermination: NAMED },
+  ...{ InstanceRequirements: NAMED, DisableApiTermination: NAMED, DisableApiStop: NAMED },
   ...{ ElasticGpuSpecifications: NAMED, ElasticInferenceAccelerators: NAMED },
   Operator: {
     Managed: named('a service of AWS manages the launch template, and may change or delete it'),

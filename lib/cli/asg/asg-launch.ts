@@ -86,6 +86,12 @@ const obstaclesIn = (template: Template): readonly Leftover[] => {
       'DisableApiTermination',
       'Holdfast cannot terminate a protected instance; also turn the protection off on the instances that you move',
     ],
+    // EC2 User Guide, "Enable stop protection for your EC2 instances": it also prevents a termination.
+    [
+      template.DisableApiStop === true,
+      'DisableApiStop',
+      'Holdfast cannot terminate an instance with stop protection; also turn it off on the instances that you move',
+    ],
     [
       spot.SpotInstanceType === 'persistent' ||
         (spot.InstanceInterruptionBehavior ?? 'terminate') !== 'terminate' ||
@@ -108,7 +114,8 @@ const obstaclesIn = (template: Template): readonly Leftover[] => {
 };
 
 const writtenOut = (template: Template, obstacles: readonly Leftover[]): Source => {
-  const { InstanceRequirements, DisableApiTermination, ElasticGpuSpecifications, ...usable } = template;
+  const { InstanceRequirements, DisableApiTermination, DisableApiStop, ElasticGpuSpecifications, ...usable } =
+    template;
   const { ElasticInferenceAccelerators, Operator, TagSpecifications, UserData, ...request } = usable;
   const { RamDiskId, InstanceMarketOptions: market, Placement, MetadataOptions, ...same } = request;
   const isOnDemand = market?.MarketType === 'on-demand' || market?.MarketType === INTERRUPTIBLE;

@@ -201,7 +201,10 @@ export const runInstancesInputSchema = z
     Ipv6AddressCount: z.int().min(0).meta(describeKey('Number of IPv6 addresses', 1)).optional(),
     KernelId: text().meta(describeKey('Kernel of a paravirtual image', 'aki-0abc')).optional(),
     RamdiskId: text().meta(describeKey('RAM disk of a paravirtual image', 'ari-0abc')).optional(),
-    DisableApiStop: z.boolean().meta(describeKey('Enables stop protection')).optional(),
+    DisableApiStop: z
+      .boolean()
+      .meta(describeKey('Enables stop protection, which also blocks every termination'))
+      .optional(),
 
     MinCount: refused('cannot be set: Allocation says how many'),
     MaxCount: refused('cannot be set: Allocation says how many'),

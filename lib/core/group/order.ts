@@ -157,6 +157,8 @@ export interface DestroyOrder {
   readonly told?: true;
   /** EC2 refuses (termination protection): an operator is needed. */
   readonly blocked?: string;
+  /** The refusal is for stop protection. */
+  readonly stopProtected?: true | undefined;
   /** When an instance plugin accepted the call. */
   readonly accepted?: { readonly first: Instant; readonly last: Instant };
 }

@@ -55,7 +55,7 @@ export interface InstanceVersion {
   readonly interfaceTags: Tags;
   readonly checks: { readonly instance: CheckStatus; readonly system: CheckStatus };
   readonly impairedSince?: Instant;
-  readonly protected: boolean;
+  readonly protected: boolean | 'stop';
   readonly stateReason?: { readonly code: string; readonly message: string };
   /** EC2's `StateTransitionReason`; empty for none. */
   readonly transition: string;

@@ -13,7 +13,7 @@ export type NewInstance = Omit<
   readonly tags: Tags;
   readonly volumeTags: Tags;
   readonly interfaceTags: Tags;
-  readonly protected: boolean;
+  readonly protected: boolean | 'stop';
   readonly foreign: boolean;
   /** The instance terminates by itself right after its launch. */
   readonly death?: ReturnType<Ec2Context['faults']['deathAtLaunch']>;

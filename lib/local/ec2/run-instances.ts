@@ -201,7 +201,7 @@ function start(
     tags: plan.tags.instance,
     volumeTags: plan.tags.volume,
     interfaceTags: plan.tags['network-interface'],
-    protected: input.DisableApiTermination ?? false,
+    protected: input.DisableApiTermination || (input.DisableApiStop ? 'stop' : false),
     foreign: false,
     death: deathByDeletedKey(input, context.faults.deleted()),
   });

@@ -40,13 +40,14 @@ export const terminateInstances =
     if (first) {
       throw refusal(
         'OperationNotPermitted',
-        `The instance '${first.facts.id}' may not be terminated. Modify its 'disableApiTermination' instance attribute and try again.`,
+        `The instance '${first.facts.id}' may not be terminated. Modify its 'disableApi${truth(first).protected === 'stop' ? 'Stop' : 'Termination'}' instance attribute and try again.`,
       );
     }
     return { TerminatingInstances: changes };
   };
 
+/** Stop protection also prevents a termination (EC2 User Guide, "Enable stop protection for your EC2 instances"). */
 const isProtected = (item: InstanceItem): boolean => {
   const { protected: isSet, state } = truth(item);
-  return isSet && state !== 'shutting-down' && state !== 'terminated';
+  return Boolean(isSet) && state !== 'shutting-down' && state !== 'terminated';
 };

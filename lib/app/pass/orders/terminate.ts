@@ -8,6 +8,8 @@ import { hasTimeFor, type PassState, saveEvents, saveGroup } from '../pass-state
 import { noteOpenError } from './open-errors.js';
 import { destroyByPlugin } from './plugin-destroys.js';
 
+type Refusals = ReadonlyMap<InstanceId, Pick<DestroyOrder, 'blocked' | 'stopProtected'>>;
+
 const TERMINATE_CALL_MS = 25_000;
 
 /**
@@ -36,7 +38,9 @@ export const issueDestroys = async (state: PassState, orders: readonly DestroyOr
   await saveEvents(state, ({ id }) => accepted.get(id));
   const refusals = new Map(
     outcomes.flatMap((outcome) =>
-      outcome.kind === 'blocked' ? [[outcome.id, outcome.reason] as const] : [],
+      outcome.kind === 'blocked'
+        ? [[outcome.id, { blocked: outcome.reason, stopProtected: outcome.stopProtected }] as const]
+        : [],
     ),
   );
   await publishEvents(
@@ -62,12 +66,8 @@ const terminate = async (
   }
 };
 
-const blockedEvents = (
-  state: PassState,
-  order: DestroyOrder,
-  refusals: ReadonlyMap<InstanceId, string>,
-): readonly GroupEvent[] => {
-  const reason = refusals.get(order.instance);
+const blockedEvents = (state: PassState, order: DestroyOrder, refusals: Refusals): readonly GroupEvent[] => {
+  const reason = refusals.get(order.instance)?.blocked;
   if (reason === undefined || order.blocked === reason) return [];
   const now = state.runtime.clock.now();
   return [
@@ -78,13 +78,13 @@ const blockedEvents = (
 const settle = async (
   state: PassState,
   ended: ReadonlySet<InstanceId>,
-  refusals: ReadonlyMap<InstanceId, string>,
+  refusals: Refusals,
 ): Promise<void> => {
   const orders = state.group.orders
     .filter((order) => order.kind !== 'destroy' || !ended.has(order.instance))
     .map((order) => {
       const blocked = order.kind === 'destroy' ? refusals.get(order.instance) : undefined;
-      return blocked === undefined ? order : { ...order, blocked };
+      return blocked === undefined ? order : { ...order, ...blocked };
     });
   await saveGroup(state, { orders }, false);
 };

@@ -28,6 +28,9 @@ const fixCommonCause = change(
 const waitForQuiet = ({ retryAt }: Incident) =>
   wait('the warning ends an hour after the last loss, or with a successful rollout', retryAt);
 
+/** Only stop protection has a key in documents. */
+const protectionOf = ({ key }: Incident) => (key === undefined ? 'termination' : 'stop');
+
 export const MEMBER_ADVICE: Advice<MemberCause> = {
   'members-failing': (it) => [checkMembers(it), fixCommonCause],
   'many-failures': (it) => [
@@ -187,8 +190,11 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     losing(
       change(
         'protection',
-        `remove the termination protection of ${it.resource}`,
-        ec2(it, `modify-instance-attribute --instance-id ${it.resource} --no-disable-api-termination`),
+        `remove the ${protectionOf(it)} protection of ${it.resource}`,
+        ec2(
+          it,
+          `modify-instance-attribute --instance-id ${it.resource} --no-disable-api-${protectionOf(it)}`,
+        ),
       ),
       'the instance may be terminated',
       'its data outside Volumes',
