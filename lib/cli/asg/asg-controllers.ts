@@ -1,13 +1,14 @@
 import type { LifecycleHook } from '@aws-sdk/client-auto-scaling';
-import type { AsgFacts } from './asg-facts.js';
+import { type AsgFacts, templateOf } from './asg-facts.js';
 import type { Leftover } from './leftover.js';
 
-/** A program that drives an Auto Scaling group. It is recognized by a tag key, a lifecycle hook or a scaling policy with these prefixes. */
+/** A program that drives an Auto Scaling group. It is recognized by a tag key, a lifecycle hook, a scaling policy or a launch template with these prefixes. */
 interface Controller {
   readonly name: string;
   readonly tags?: readonly string[];
   readonly hooks?: readonly string[];
   readonly policies?: readonly string[];
+  readonly templates?: readonly string[];
   /** Its hooks with names so general that they do not identify it. */
   readonly otherHooks?: readonly string[];
   /** The feature that stops working in a Holdfast group. */
@@ -42,6 +43,17 @@ const CONTROLLERS: readonly Controller[] = [
     hooks: ['CodeDeploy-managed-'],
     loss: 'it will not deploy to new instances of a Holdfast group; install the application in the image or at boot, and select instances by the tag infrakit.group',
   },
+  {
+    name: 'Elastic Beanstalk',
+    tags: ['elasticbeanstalk:environment-'],
+    loss: 'it will not deploy to, scale or update the instances of a Holdfast group',
+  },
+  // Batch generates a launch template `Batch-lt-<UUID>` for a managed compute environment.
+  {
+    name: 'AWS Batch',
+    templates: ['Batch-lt-'],
+    loss: 'its compute environment cannot scale a Holdfast group, so waiting jobs will get no new instances',
+  },
 ];
 
 const hasPrefix = (name: string | undefined, prefixes: readonly string[] = []): boolean =>
@@ -63,6 +75,7 @@ export function controllersOf({
   const found = CONTROLLERS.filter(
     (it) =>
       group.Tags?.some(({ Key }) => hasPrefix(Key, it.tags)) ||
+      hasPrefix(templateOf(group)?.LaunchTemplateName, it.templates) ||
       hooks.some(({ LifecycleHookName }) => hasPrefix(LifecycleHookName, it.hooks)) ||
       policies.some(({ PolicyName }) => hasPrefix(PolicyName, it.policies)),
   );

@@ -38,6 +38,8 @@ export interface AsgFacts {
   readonly configuration?: LaunchConfiguration | undefined;
   /** The subnets of a group that names zones only. */
   readonly defaultSubnets: readonly string[];
+  /** The IDs of the security groups that template or configuration list by name, as far as they were found. */
+  readonly securityGroups?: ReadonlyMap<string, string> | undefined;
   /** The metadata options that EC2 applies where template or configuration name none; absent when unknown. */
   readonly metadata?: InstanceMetadataOptionsRequest | undefined;
   /** The end of AWS's host names in the group's partition, such as `amazonaws.com.cn`. */

@@ -150,7 +150,8 @@ const GROUP: FieldsOf<AutoScalingGroup> = {
 /** A template that is referred to carries all its fields over; these are the fates in one that is written out. */
 const TEMPLATE: FieldsOf<ResponseLaunchTemplateData> = {
   ...carried('ImageId', 'InstanceType', 'KernelId', 'RamDiskId', 'KeyName', 'EbsOptimized', 'UserData'),
-  ...carried('SecurityGroupIds', 'SecurityGroups', 'InstanceInitiatedShutdownBehavior'),
+  ...carried('SecurityGroupIds', 'InstanceInitiatedShutdownBehavior'),
+  SecurityGroups: NAMED,
   IamInstanceProfile: carried('Arn', 'Name'),
   BlockDeviceMappings: {
     ...carried('DeviceName', 'VirtualName', 'NoDevice'),

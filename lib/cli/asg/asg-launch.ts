@@ -5,6 +5,7 @@ import { type AsgFacts, templateOf } from './asg-facts.js';
 import type { CarriedTypes } from './asg-types.js';
 import { userDataOf } from './asg-user-data.js';
 import { type Carried, type Leftover, leftWhere, pruned } from './leftover.js';
+import { securityGroupsOf } from './security-groups.js';
 
 /**
  * `RunInstancesInput`, and `UserDataBase64` where it is needed. `types`: the document's keys for types and images, which take precedence.
@@ -12,12 +13,13 @@ import { type Carried, type Leftover, leftWhere, pruned } from './leftover.js';
  */
 export function launchOf(facts: AsgFacts, types: CarriedTypes): Carried {
   const { configuration, template = {} } = facts;
+  const groups = securityGroupsOf(facts);
   const obstacles = obstaclesIn(template);
   const source =
     configuration !== undefined
-      ? fromConfiguration(configuration)
+      ? fromConfiguration(configuration, groups.ids)
       : obstacles.length > 0
-        ? writtenOut(template, obstacles)
+        ? writtenOut({ ...template, SecurityGroups: undefined, SecurityGroupIds: groups.ids }, obstacles)
         : referredTo(facts);
   const metadata = metadataOf(facts);
   const network = interfacesOf(template);
@@ -39,6 +41,7 @@ export function launchOf(facts: AsgFacts, types: CarriedTypes): Carried {
     keys: { RunInstancesInput: { ...input, ...userData.input }, ...userData.beside },
     left: [
       ...source.left,
+      ...groups.left,
       ...network.left,
       ...metadata.left,
       ...accessOf(facts, input),
@@ -91,6 +94,11 @@ const obstaclesIn = (template: Template): readonly Leftover[] => {
       template.DisableApiStop === true,
       'DisableApiStop',
       'Holdfast cannot terminate an instance with stop protection; also turn it off on the instances that you move',
+    ],
+    [
+      Boolean(template.SecurityGroups?.length),
+      'SecurityGroups',
+      'EC2 takes only the IDs of security groups beside a subnet',
     ],
     [
       spot.SpotInstanceType === 'persistent' ||
@@ -156,17 +164,15 @@ const writtenOut = (template: Template, obstacles: readonly Leftover[]): Source 
 
 const INTERRUPTIBLE = 'interruptible-capacity-reservation';
 
-const fromConfiguration = (configuration: LaunchConfiguration): Source => {
+const fromConfiguration = (configuration: LaunchConfiguration, ids: readonly string[]): Source => {
   const { ImageId, InstanceType, KeyName, KernelId, RamdiskId, IamInstanceProfile, SpotPrice } =
     configuration;
-  const { SecurityGroups = [], AssociatePublicIpAddress, BlockDeviceMappings = [] } = configuration;
-  const ids = SecurityGroups.filter((group) => group.startsWith('sg-'));
-  const names = SecurityGroups.filter((group) => !ids.includes(group));
+  const { AssociatePublicIpAddress, BlockDeviceMappings = [] } = configuration;
   return {
     keys: {
       ...{ ImageId, InstanceType, KeyName, KernelId, RamdiskId },
       ...(AssociatePublicIpAddress === undefined
-        ? { SecurityGroupIds: ids, SecurityGroups: names }
+        ? { SecurityGroupIds: ids }
         : { NetworkInterfaces: [{ DeviceIndex: 0, AssociatePublicIpAddress, Groups: ids }] }),
       IamInstanceProfile: IamInstanceProfile && {
         [IamInstanceProfile.startsWith('arn:') ? 'Arn' : 'Name']: IamInstanceProfile,
@@ -179,11 +185,7 @@ const fromConfiguration = (configuration: LaunchConfiguration): Source => {
       EbsOptimized: configuration.EbsOptimized || undefined,
       InstanceMarketOptions: SpotPrice && { MarketType: 'spot', SpotOptions: { MaxPrice: SpotPrice } },
     },
-    left: leftWhere([
-      AssociatePublicIpAddress !== undefined && names.length > 0,
-      `SecurityGroups: ${names.join(', ')}`,
-      'a network interface takes ids only; add them to its Groups',
-    ]),
+    left: [],
   };
 };
 

@@ -13,6 +13,7 @@ import { type AsgAccount, type AsgFacts, subnetsOf, templateOf } from './asg-fac
 import { asBeforeMove } from './quiet-asg.js';
 import { readMetadataDefaults } from './read-metadata-defaults.js';
 import { readOverrides } from './read-overrides.js';
+import { readSecurityGroups } from './security-groups.js';
 import { smallestWeight } from './smallest-weight.js';
 import { unlessRefused } from './unless-refused.js';
 
@@ -62,6 +63,7 @@ export async function readAsg(account: AsgAccount, name: string): Promise<AsgFac
   const hooks = await readHooks(account, name);
   const template = await readTemplate(account, templateOf(group));
   const configuration = await readConfiguration(account, group.LaunchConfigurationName);
+  const defaultSubnets = subnetsOf(group).length > 0 ? [] : await readDefaultSubnets(account, group);
   return {
     group: asBeforeMove(group, smallestWeight({ group, template })),
     policies,
@@ -71,7 +73,10 @@ export async function readAsg(account: AsgAccount, name: string): Promise<AsgFac
     template,
     ...(await readOverrides(account, group, template, (named) => readTemplate(account, named))),
     configuration,
-    defaultSubnets: subnetsOf(group).length > 0 ? [] : await readDefaultSubnets(account, group),
+    defaultSubnets,
+    securityGroups: await unlessRefused(() =>
+      readSecurityGroups(account, { template, configuration }, subnetsOf(group)[0] ?? defaultSubnets[0]),
+    ),
     metadata: await readMetadataDefaults(account, group, (template ?? configuration)?.ImageId),
     dnsSuffix: await readDnsSuffix(account),
   };

@@ -137,6 +137,9 @@ interface Network {
 function networkOf(world: World, input: RunInstancesRequest, most: number): Network {
   const interfaces = input.NetworkInterfaces ?? [];
   if (interfaces.length === 0) {
+    // Many users quote this error.
+    if (input.SubnetId !== undefined && input.SecurityGroups?.length)
+      throw invalidCombination('The parameter groupName cannot be used with the parameter subnet');
     return { subnet: input.SubnetId, address: input.PrivateIpAddress, groups: input.SecurityGroupIds };
   }
   const first = interfaces.find(

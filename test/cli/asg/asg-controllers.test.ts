@@ -16,6 +16,8 @@ describe('an Auto Scaling group that another program drives', () => {
     ['ECS', 'scale', {}, { policies: [{ PolicyName: 'ECSManagedAutoScalingPolicy-1' }] }],
     ['EKS', 'upgrade', tagged('eks:nodegroup-name'), { hooks: [hook('Launch-LC-Hook')] }],
     ['the Cluster Autoscaler', 'pending pods', tagged('k8s.io/cluster-autoscaler/enabled'), {}],
+    ['Elastic Beanstalk', 'deploy', tagged('elasticbeanstalk:environment-id'), {}],
+    ['AWS Batch', 'jobs', { LaunchTemplate: { LaunchTemplateName: 'Batch-lt-1', Version: '1' } }, {}],
     ['CodeDeploy', 'new instances', {}, { hooks: [hook(CODE_DEPLOY)] }],
   ])(
     'names %s first, mentions "%s", and gets no hook that nothing would complete',
