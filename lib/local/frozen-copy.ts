@@ -10,6 +10,9 @@ export function frozenCopy<T>(value: T): T {
 }
 
 function copyOf(value: unknown): unknown {
+  // As `convertToNumberAttr` of `@aws-sdk/util-dynamodb`, which also refuses NaN.
+  if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER))
+    throw new TypeError(`a table cannot store the number ${value}`);
   if (typeof value !== 'object' || value === null || copies.has(value)) return value;
   const copy = Array.isArray(value) ? value.filter(isPresent).map(copyOf) : fieldsOf(value);
   copies.add(copy);

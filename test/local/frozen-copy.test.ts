@@ -5,3 +5,10 @@ it('keeps a key named __proto__ as data', () => {
   const text = '{"__proto__":{"a":1},"b":2}';
   expect(JSON.stringify(frozenCopy(JSON.parse(text)))).toBe(text);
 });
+
+it.each([2 ** 64, -(2 ** 64), Number.NaN, Number.POSITIVE_INFINITY])(
+  'refuses %d, as the SDK does',
+  (count) => {
+    expect(() => frozenCopy({ list: [{ count }] })).toThrow('cannot store the number');
+  },
+);
