@@ -49,7 +49,8 @@ hear('Alarms', {
 hear('Minutes', { schedule: Schedule.rate(Duration.minutes(1)) });
 new CfnOutput(watch, 'EventsQueue', { value: queue.queueUrl });
 if (typeof network === 'string') {
-  balancerIn(watch, JSON.parse(network));
-  interruptionIn(watch, stackName);
+  const without = String(app.node.tryGetContext('without'));
+  if (!without.includes('balancer')) balancerIn(watch, JSON.parse(network));
+  if (!without.includes('interruption')) interruptionIn(watch, stackName);
 }
 app.synth();

@@ -1,9 +1,11 @@
 import { bucketEventSchema, instanceEventSchema } from '../../lib/config/requests/lambda-events.js';
 import { CHECK_BURST_BELIEF } from './check-burst.js';
 import { DRY_RUN_BELIEFS } from './dry-runs.js';
+import { FULL_DISK_BELIEF } from './full-disk.js';
 import type { Belief } from './judge.js';
 import { LARGE_READ_BELIEFS } from './large-reads.js';
 import { deliveredOf, longest, millisecondsTo, secondsOf, secondsUntilEvent, timeOf } from './look-back.js';
+import { STOP_PROTECTION_BELIEF } from './stop-protection.js';
 import type { Trail } from './trail.js';
 
 /** What Holdfast takes for granted of AWS and a run can see, in the order of its life. */
@@ -213,6 +215,8 @@ export const BELIEFS: readonly Belief[] = [
   CHECK_BURST_BELIEF,
   ...DRY_RUN_BELIEFS,
   ...LARGE_READ_BELIEFS,
+  STOP_PROTECTION_BELIEF,
+  FULL_DISK_BELIEF,
   {
     name: 'commit after idle minutes',
     says: 'a commit succeeds at its first attempt after the API has only answered reads for ten minutes',

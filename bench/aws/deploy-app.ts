@@ -39,6 +39,7 @@ interface Template {
 /** `npx cdk deploy`, as a user would. @throws with the end of its output, when it fails. */
 export async function deployApp(deployment: Deployment): Promise<void> {
   const { app, stack, tags, folder, signal, context = {}, output = OWN_OUTPUT } = deployment;
+  signal.throwIfAborted();
   const log = join(folder, 'cdk.log');
   const written = openSync(log, 'a');
   const words = [

@@ -3,6 +3,7 @@ import { dryRun } from '../../lib/aws/ec2/dry-run.js';
 import { pinResolver } from '../../lib/aws/ec2/pin-resolver.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
 import type { Clients } from './clients.js';
+import { isDenial } from './denial.js';
 import { instanceOf, type Made } from './documents.js';
 import type { Belief } from './judge.js';
 import { type Asked, ask } from './questions.js';
@@ -58,7 +59,9 @@ export async function askDryRuns(asked: Asked & Made): Promise<void> {
       const failure = await dryRun(clients.ec2, request, {});
       if (failure === undefined) return 'accepted';
       trail.answers[`${titleOf(launch)}: error`] = `${failure.code}: ${failure.message}`;
-      return failure.inconclusive || launch.is === undefined ? failure.code : 'refused';
+      return failure.inconclusive || isDenial(failure.code) || launch.is === undefined
+        ? failure.code
+        : 'refused';
     });
 }
 

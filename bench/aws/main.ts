@@ -40,6 +40,7 @@ const planText = ({ stack, instanceType, idleMinutes, full }: Options, where: st
   deploy a control plane as stack ${stack}, and a queue beside it
   launch a group of ${instanceType}, terminate one of it, roll, scale and destroy it
   try dry runs of faulty launches, a large read of metrics, and a commit after ${idleMinutes} idle minutes${full ? more : ''}
+  terminate an instance with stop protection, and fill its root disk
   remove all of that, and write what it saw to a file
 It takes about ${full ? 'two and three quarter hours' : 'an hour'} and costs at most $${dollars(costs).toFixed(2)}:
 ${costs.map(({ what, usd }) => `  ${what}: $${usd.toFixed(3)}`).join('\n')}

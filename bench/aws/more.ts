@@ -6,6 +6,8 @@ import { DescribeInstancesCommand, DescribeSubnetsCommand } from '@aws-sdk/clien
 import { DescribeTargetHealthCommand } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { GetDocumentCommand } from '@aws-sdk/client-ssm';
 import type { Clients } from './clients.js';
+import { unlessDenied } from './denial.js';
+import { isDeployed } from './deploy-allowed.js';
 import { BEFORE_OUTPUT, deployApp, OWN_OUTPUT, templateIn } from './deploy-app.js';
 import { type Ensemble, lastAddresses, ledgerDocument, oneDocument, registryDocument } from './documents.js';
 import {
@@ -31,19 +33,29 @@ const LONGEST_INTERRUPTION_MS = 600_000;
 
 /** What `--full` adds: a load balancer, Spot, an ensemble, a volume, then the release before and this one again, while the group of the life goes on. */
 export async function playMore(life: Life): Promise<void> {
-  const targets = await outputOf(life.clients.cloudformation, watchStackOf(life.stack), 'TargetGroup');
-  await playBalanced(life, targets);
-  await playSpot(life);
+  const { clients, plane, stack, trail } = life;
+  const committed: string[] = [];
+  const part = async (group: string, play: () => Promise<void>): Promise<void> => {
+    await unlessDenied(trail, `group ${group}`, play);
+    if (!(await plane.call('Group.List', {})).Groups.some(({ ID }) => ID === group)) return;
+    committed.push(group);
+    await destroy(life, group);
+  };
+  const targets =
+    isDeployed(trail, 'balancer') &&
+    (await outputOf(clients.cloudformation, watchStackOf(stack), 'TargetGroup'));
+  if (targets) await part('balanced', () => playBalanced(life, targets));
+  await part('spot', () => playSpot(life));
   const {
     subnet,
     addresses: [address = '', ...addresses],
   } = await placeOf(life, 4);
-  await playEnsemble(life, subnet, addresses);
-  await playLedger(life, subnet, address);
+  await part(REGISTRY, () => playEnsemble(life, subnet, addresses));
+  await part('ledger', () => playLedger(life, subnet, address));
   // Each is sure of its end only after a minute.
-  await untilDestroyed(life, 'balanced', 'spot', REGISTRY, 'ledger');
-  await ask(life, 'targetsLeft', () => targetsIn(life, targets));
-  await changeReleases(life);
+  if (committed.length > 0) await untilDestroyed(life, ...committed);
+  if (targets) await ask(life, 'targetsLeft', () => targetsIn(life, targets));
+  await unlessDenied(trail, 'the change of releases', () => changeReleases(life));
 }
 
 /** Commits a document of one group, and waits until the group is whole. */
@@ -60,7 +72,6 @@ async function playBalanced(life: Life, targets: string): Promise<void> {
     commit(life, 'balanced', oneDocument(life, 'balanced', {}, { TargetGroupARNs: [targets] })),
   );
   await step(life, 'balanced loss', 'its instance is terminated', () => loseOne(life, 'balanced'));
-  await destroy(life, 'balanced');
 }
 
 async function targetsIn({ clients }: Life, TargetGroupArn: string): Promise<number> {
@@ -77,6 +88,7 @@ async function playSpot(life: Life): Promise<void> {
   await step(life, 'spot', 'a group of one Spot instance is committed', () =>
     commit(life, 'spot', oneDocument(life, 'spot', spot)),
   );
+  if (!isDeployed(life.trail, 'interruption')) return;
   const [victim = ''] = await membersOf(plane, 'spot');
   const experiment = await outputOf(clients.cloudformation, watchStackOf(stack), 'InterruptionExperiment');
   // Not every region can do this, nor everybody who may launch: the life goes on without it.
@@ -89,7 +101,6 @@ async function playSpot(life: Life): Promise<void> {
     return undefined;
   });
   await keepHistory(life, 'spot');
-  await destroy(life, 'spot');
 }
 
 /** Free addresses in the subnet of the first instance, where its type has capacity. */
@@ -110,7 +121,6 @@ async function playLedger(life: Life, subnet: string, address: string): Promise<
   await step(life, 'volume loss', 'it is terminated, and its successor gets the volume', () =>
     loseOne(life, 'ledger'),
   );
-  await destroy(life, 'ledger');
 }
 
 /** Three members of etcd are founded, rolled, and lose one. */
@@ -128,7 +138,6 @@ async function playEnsemble(life: Life, subnet: string, addresses: readonly stri
     loseOne(life, REGISTRY),
   );
   await keepHistory(life, REGISTRY);
-  await destroy(life, REGISTRY);
 }
 
 /** The release before is deployed over this one, and this one over it; each has to replace what is lost. */

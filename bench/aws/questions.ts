@@ -12,6 +12,7 @@ import {
 } from '@aws-sdk/client-ssm';
 import { STACK_TAG } from '../../lib/core/member/tags.js';
 import { type Clients, errorName, errorText } from './clients.js';
+import { isDenial, unlessDenied } from './denial.js';
 import { OWN_OUTPUT, templateIn } from './deploy-app.js';
 import { documentOf } from './names.js';
 import { eventsOf, resourcesOf } from './stacks.js';
@@ -30,13 +31,31 @@ export async function ask(
   name: string,
   answer: () => Promise<string | number | undefined>,
 ): Promise<void> {
-  try {
+  const step = `question "${name}"`;
+  await unlessDenied(trail, step, async () => {
     const told = await answer();
+    // Some questions answer with the name of AWS's error.
+    if (isDenial(String(told))) throw new Error(String(told));
     if (told !== undefined) trail.answers[name] = told;
-  } catch (error) {
-    trail.failures.push({ step: `question "${name}"`, error: errorText(error) });
-  }
+  }).catch((error: unknown) => trail.failures.push({ step, error: errorText(error) }));
 }
+
+/** A document that runs one script. */
+export const running = (script: string) => ({
+  Content: JSON.stringify({
+    schemaVersion: '2.2',
+    description: 'A question of try:aws',
+    mainSteps: [{ action: 'aws:runShellScript', name: 'ask', inputs: { runCommand: [script] } }],
+  }),
+  DocumentFormat: 'JSON' as const,
+});
+
+/** Asks a question that sends the run's own document, unless the account denied its creation. */
+export const askByDocument: typeof ask = async (asked, name, answer) => {
+  const denied = asked.trail.skipped.find(({ step }) => step.includes('oldTextAgain'));
+  if (denied === undefined) return ask(asked, name, answer);
+  asked.trail.skipped.push({ ...denied, step: `question "${name}"` });
+};
 
 /** Of the stack, right after it was made. */
 export async function askOfStack(asked: Asked): Promise<void> {
@@ -59,14 +78,7 @@ export async function askOfStack(asked: Asked): Promise<void> {
 
 /** A document goes from one text to another and back, as when an upgrade is rolled back. */
 async function sendOldTextAgain(ssm: Clients['ssm'], Name: string): Promise<string> {
-  const saying = (word: string) => ({
-    Content: JSON.stringify({
-      schemaVersion: '2.2',
-      description: word,
-      mainSteps: [{ action: 'aws:runShellScript', name: 'say', inputs: { runCommand: [`echo ${word}`] } }],
-    }),
-    DocumentFormat: 'JSON' as const,
-  });
+  const saying = (word: string) => running(`echo ${word}`);
   await ssm.send(new CreateDocumentCommand({ Name, DocumentType: 'Command', ...saying('old') }));
   await ssm.send(new UpdateDocumentCommand({ Name, DocumentVersion: '$LATEST', ...saying('new') }));
   try {
@@ -90,7 +102,7 @@ export async function askOfInstances(asked: Asked, instances: readonly string[])
     if (tags.length === 0) return undefined;
     return tags.filter((it) => !it?.some(({ Key }) => Key === STACK_TAG)).length;
   });
-  await ask(asked, 'expiresAfterSeconds', () => secondsUntilExpiry(asked, instances));
+  await askByDocument(asked, 'expiresAfterSeconds', () => secondsUntilExpiry(asked, instances));
 }
 
 /** Sends an `echo` with a delivery timeout of 30 s, whose document has the default timeout of 3,600 s. */
@@ -130,7 +142,7 @@ export async function askOfEnded(asked: Asked, instance: string): Promise<void> 
     );
     return InstanceInformationList[0]?.PingStatus ?? 'not known';
   });
-  await ask(asked, 'commandAfterEnd', async () => {
+  await askByDocument(asked, 'commandAfterEnd', async () => {
     const DocumentName = documentOf(asked.stack);
     try {
       await ssm.send(new SendCommandCommand({ DocumentName, InstanceIds: [instance] }));

@@ -18,6 +18,7 @@ import { STACK_TAG, VOLUME_TAG } from '../../lib/core/member/tags.js';
 import type { Clients } from './clients.js';
 import { documentOf, TRY_TAG, watchStackOf } from './names.js';
 import { removeStack, stackOf } from './stacks.js';
+import { liftProtection } from './stop-protection.js';
 
 const LOOK_EVERY_MS = 3_000;
 /** What DeleteParameters takes at most. */
@@ -74,6 +75,8 @@ export const leftText = ({ stacks, instances, volumes, alarms, parameters, docum
  * Removes all that runs of this name made: first the control plane, which would replace its instances, then the rest. May be repeated.
  */
 export async function removeAll(clients: Clients, stack: string): Promise<void> {
+  // A run may have been killed while an instance had stop protection.
+  await liftProtection(clients.ec2, await instancesOf(clients, stack));
   await removeStack(clients, stack);
   const { instances, alarms, parameters, documents } = await findLeft(clients, stack);
   if (instances.length > 0)

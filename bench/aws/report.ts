@@ -26,7 +26,7 @@ const STYLES: Readonly<Record<Verdict, Style>> = {
 /** A table of what was seen, and what differed in full. */
 export function reportText(
   findings: readonly Finding[],
-  { failures }: Pick<Trail, 'failures'>,
+  { failures, skipped }: Pick<Trail, 'failures' | 'skipped'>,
   look: { readonly width: number; readonly paint: Paint },
 ): string {
   const seen = findings.filter(({ verdict }) => verdict !== 'not seen');
@@ -52,6 +52,7 @@ export function reportText(
   return [
     ...(seen.length > 0 ? [table] : []),
     ...(unseen.length > 0 ? [`It did not come to: ${unseen.join(', ')}.`] : []),
+    ...skipped.map(({ step, why }) => `${step} was skipped, because the account denies it: ${why}`),
     ...differing,
     ...failed,
   ].join('\n\n');

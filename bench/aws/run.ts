@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import type { Paint } from '../../lib/cli/render/paint.js';
 import { BELIEFS } from './beliefs.js';
 import { type Clients, errorText } from './clients.js';
+import { deployAllowed } from './deploy-allowed.js';
 import { deployApp, OWN_APP } from './deploy-app.js';
 import { askDryRuns } from './dry-runs.js';
+import { askFullDisk } from './full-disk.js';
 import { hear } from './hear.js';
 import { commitAfterIdle } from './idle-commit.js';
 import { judge } from './judge.js';
@@ -20,7 +22,8 @@ import { askOfStack } from './questions.js';
 import type { Account } from './read-account.js';
 import { findLeft, leftText, removeAll } from './remove.js';
 import { isAsBelieved, reportJson, reportText } from './report.js';
-import { outputOf } from './stacks.js';
+import { eventsOf, outputOf } from './stacks.js';
+import { askStopProtection } from './stop-protection.js';
 import { newTrail } from './trail.js';
 
 export interface Run {
@@ -52,7 +55,19 @@ export async function runLife(run: Run): Promise<boolean> {
       : {};
     const asked = { clients, stack, folder, trail, say, signal };
     await step(asked, 'deploy', `stack ${stack} is deployed: some minutes`, () =>
-      deployApp({ app: OWN_APP, stack, tags, folder, signal, context }),
+      deployAllowed(
+        trail,
+        (without) =>
+          deployApp({
+            app: OWN_APP,
+            stack,
+            tags,
+            folder,
+            signal,
+            context: { ...context, without: JSON.stringify(without) },
+          }),
+        () => eventsOf(clients.cloudformation, watchStackOf(stack)),
+      ),
     );
     const queue = await outputOf(clients.cloudformation, watchStackOf(stack), 'EventsQueue');
     hearing = hear(clients, { queue, stack }, trail, heard.signal).catch(noteFailure('listening'));
@@ -66,6 +81,8 @@ export async function runLife(run: Run): Promise<boolean> {
     await askLargeReads(life);
     await commitAfterIdle(life, options.idleMinutes);
     if (options.full) await playMore(life);
+    await askStopProtection(life);
+    await askFullDisk(life);
     await end(life);
   } catch (error) {
     noteFailure('the life')(error);

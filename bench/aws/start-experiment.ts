@@ -27,5 +27,8 @@ export async function startExperiment(
     }),
   );
   const answer = await fetch(`${protocol}//${host}/experiments`, { method: 'POST', headers, body });
-  if (!answer.ok) throw new Error(`StartExperiment: ${answer.status} ${await answer.text()}`);
+  if (!answer.ok)
+    throw new Error(
+      `StartExperiment: ${answer.status} ${answer.headers.get('x-amzn-errortype') ?? ''} ${await answer.text()}`,
+    );
 }

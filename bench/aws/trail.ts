@@ -22,6 +22,8 @@ export const STEPS = [
   'loss after the way back',
   'upgrade',
   'loss after the upgrade',
+  'stop protection',
+  'full disk',
   'destroy',
   'remove',
 ] as const;
@@ -46,6 +48,8 @@ export interface Trail {
   readonly steps: Partial<Record<Step, { readonly from: number; readonly to?: number }>>;
   /** Steps that failed, in the words of the error. */
   readonly failures: readonly { readonly step: string; readonly error: string }[];
+  /** The parts that the account denies. */
+  readonly skipped: readonly { readonly step: string; readonly why: string }[];
   readonly delivered: readonly Delivered[];
   /** Of EC2's events: how long after its arrival DescribeInstances showed the state. */
   readonly readsBehindMs: readonly number[];
@@ -69,6 +73,7 @@ export type Recorder = Omit<Open<Trail>, 'steps' | 'answers'> & {
 export const newTrail = (): Recorder => ({
   steps: {},
   failures: [],
+  skipped: [],
   delivered: [],
   readsBehindMs: [],
   checksMs: [],

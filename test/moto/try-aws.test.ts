@@ -67,7 +67,7 @@ describeOnMoto('a trial of an account', (step, server) => {
     const { findings, trail }: Report = JSON.parse(
       readFileSync(join(account.checkout, 'report.json'), 'utf8'),
     );
-    expect(trail.failures).toEqual([]);
+    expect(trail).toMatchObject({ failures: [], skipped: [] });
     wayBack = trail.steps['way back'];
     expect(findings.filter(({ name, verdict }) => verdict === 'not seen' && !OF_ALARMS.has(name))).toEqual(
       [],
@@ -139,6 +139,7 @@ describeOnMoto('a trial of an account', (step, server) => {
       );
     };
     const ours = await launch('holdfast.stack', 'holdfast-try');
+    await account.aws('ec2', 'modify-instance-attribute', '--instance-id', ours, '--disable-api-stop');
     const another = await launch('holdfast.stack');
     const { code, all } = await tryAws('--clean', '--name', 'left');
     expect(all).toContain(`left by an earlier run: stack HoldfastTry-left, ${ours}`);

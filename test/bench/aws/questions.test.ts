@@ -7,7 +7,7 @@ import { aCloud } from '../../local/a-cloud.js';
 it('measures ExpiresAfter on the local cloud, with the behaviour expected of AWS', async () => {
   const cloud = await aCloud();
   cloud.ssm.useNodes({ ...noNodes, managed: () => [{ instanceId: 'i-2', pingStatus: 'Online' }] });
-  const trail = { answers: {}, failures: [] };
+  const trail = { answers: {}, failures: [], skipped: [] };
   const asked = { clients: cloud.clients('tester'), stack: 'Try', trail } as unknown as Asked;
   await askOfInstances(asked, ['i-1', 'i-2']);
   expect(trail.answers).toEqual({ expiresAfterSeconds: 3_630 });

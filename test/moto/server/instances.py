@@ -128,9 +128,11 @@ def check(ask, backend):
 
 
 def terminated(self):
-    """moto ends an instance at once."""
+    """moto ends an instance at once, and ignores stop protection (EC2 User Guide, "Enable stop protection for your EC2 instances")."""
     before = copy.copy(self._state)
     if self.state_code not in ENDED:
+        if self.disable_api_stop in (True, "true"):
+            raise models.OperationDisableApiStopNotPermitted(self.id)
         own["terminate"](self)
         machines.halted(self)
         become(self, 32, "shutting-down")
