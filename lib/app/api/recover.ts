@@ -237,7 +237,7 @@ export const run = async (
     if (answer.kind === 'failed') {
       if (answer.undelivered) lost = `on ${node}, ${answer.reason}`;
       if ((answer.undelivered || answer.unstarted === 'late') && hasTime()) continue;
-      if (answer.unstarted) refuse(new RefusedError(`on ${node}, ${answer.reason}`));
+      if (answer.unstarted && !answer.mayHaveRun) refuse(new RefusedError(`on ${node}, ${answer.reason}`));
     }
     const { failure, warnings } = outcomeOf(answer, node);
     if (failure !== undefined)

@@ -146,6 +146,8 @@ export interface Cause {
   readonly subnetKey?: string;
   /** With `health-unknown`: the step instead of terminating the member, if that would not work or not be safe. */
   readonly offers?: 'report' | 'nothing';
+  /** The node whose SSM agent fails its commands. */
+  readonly agent?: string;
   readonly stuckOn?: StuckOn;
   /** A logical ID that is no longer declared, and whose volume has a copy of the cluster's data. */
   readonly removedCopy?: string;

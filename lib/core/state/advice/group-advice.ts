@@ -8,9 +8,11 @@ import {
   events,
   type Incident,
   inspect,
+  repairAgent,
   rollBack,
   run,
   type Step,
+  terminate,
   wait,
   waitForRetry,
 } from './step.js';
@@ -40,6 +42,7 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
   ],
   'rollout-failed': (it) => {
     const resume = run(`group resume ${it.group}`, 'tries the same revision again');
+    if (it.agent) return [repairAgent(it.agent), resume, terminate(it, 'it may end without a drain')];
     if (it.because === undefined) return [rollBack(it) ?? correctConfig(it), bootOutput(it), resume];
     const isEdited = it.because.some(({ kind }) => kind === 'edit') || it.canRollBack;
     return [
@@ -59,11 +62,17 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
     ),
   ],
   'awaiting-approval': (it) => [run(`group approve ${it.group}`, 'continues the rollout'), rollBack(it)],
-  'rolled-back': (it) => [
-    inspect(`group history ${it.group}`, 'shows the revision that failed'),
-    bootOutput(it),
-    correctConfig(it),
-  ],
+  'rolled-back': (it) =>
+    it.agent
+      ? [
+          repairAgent(it.agent),
+          edit(it, 'Instance.Properties', 'repeat the change that was rolled back, here or in Flavor'),
+        ]
+      : [
+          inspect(`group history ${it.group}`, 'shows the revision that failed'),
+          bootOutput(it),
+          correctConfig(it),
+        ],
   'tags-refused': (it) => [
     edit(it, 'Tags', 'correct or remove the tag that EC2 refuses'),
     change(
