@@ -32,6 +32,7 @@ beforeEach(() => {
     queues: { messages: async () => 12 },
     targetGroups: {
       balancer: async () => 'app/lb/77',
+      targetType: async () => 'instance',
       register: async () => new Map(),
       deregister: async () => new Map(),
       health: async () => new Map(),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parseGroup } from '../../../lib/config/parse-group.js';
-import type { JsonObject } from '../../../lib/core/base/json.js';
+import type { Json } from '../../../lib/core/base/json.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { COMMANDS } from '../../support/cluster-commands.js';
 import { PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
@@ -17,7 +17,7 @@ const etcdAfter = (line: string) => ({
   Flavors: [{ Plugin: 'vanilla', Properties: { Init: ['#!/bin/bash', line] } }, { Plugin: 'etcd' }],
 });
 
-it.each<[string, JsonObject, JsonObject, ...string[]]>([
+it.each<[string, Record<string, Json>, Record<string, Json>, ...string[]]>([
   ['etcd', {}, {}, 'NodeRole with the role "member"'],
   ['swarm/worker', { Cluster: 'a' }, {}, 'NodeRole with the role "worker"'],
   ['etcd', {}, { LaunchTemplate: { LaunchTemplateName: 'own' } }],
@@ -26,7 +26,7 @@ it.each<[string, JsonObject, JsonObject, ...string[]]>([
   ['etcd', { Archive: { URL: 'https://example.com/etcd.tar.gz', SHA256: 'a'.repeat(64) } }, AMAZON],
   ['etcd', {}, { ...AMAZON, ImageId: 'resolve:ssm:/mine/al2023-ami-with-more' }],
   ['etcd', {}, UBUNTU],
-  ['mysql', {}, MINIMAL, 'no SSM agent', 'no package for "mysql"'],
+  ['mysql', { Cluster: 'a' }, MINIMAL, 'no SSM agent', 'no package for "mysql"'],
   ['kubernetes/worker', { Cluster: 'a' }, UBUNTU, 'Ubuntu has no package'],
   ['combo', etcdAfter('true'), AMAZON, 'no package for "etcd"'],
   ['combo', etcdAfter('install-etcd'), AMAZON],

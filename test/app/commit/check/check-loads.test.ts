@@ -50,6 +50,7 @@ const worldOf = (world: World = {}): LoadRuntime => {
     queues: { messages: () => told(queue ?? 35) },
     targetGroups: {
       balancer: () => told(balancer),
+      targetType: async () => 'instance',
       register: async () => new Map(),
       deregister: async () => new Map(),
       health: async () => new Map(),
