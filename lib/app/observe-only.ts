@@ -43,7 +43,10 @@ export const observeOnly = (runtime: Runtime): Runtime => {
       ...only(clusters, 'speakers', 'claim'),
       ...refused('releaseClaim', 'unfound', 'forget', 'remove'),
     },
-    targetGroups: { ...only(targetGroups, 'health', 'balancer'), ...refused('register', 'deregister') },
+    targetGroups: {
+      ...only(targetGroups, 'health', 'balancer', 'targetType'),
+      ...refused('register', 'deregister'),
+    },
     plugins: { ...only(plugins, 'names', 'validate', 'prepare', 'healthy'), ...refused('drain') },
     hookFunctions: { ...only(hookFunctions, 'check'), ...refused('ask') },
     flavors: {
