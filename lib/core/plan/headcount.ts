@@ -2,10 +2,13 @@
 
 import type { InstanceId } from '../base/ids.js';
 import type { Classified } from '../member/classify.js';
-import { isInterrupted } from '../member/standing.js';
+import { hasReturned, isInterrupted } from '../member/standing.js';
+import { declaredSize } from '../spec/group-spec.js';
 import type { Progress } from './remove/removal.js';
+import { isBootingForRollout } from './remove/removal-order.js';
 import type { Replacement, Replacements } from './replacements.js';
 import { inBucket, onOrder, type Situation, sizeOf, staying } from './situation.js';
+import { isExchanging } from './spot/spot-exchange.js';
 
 export interface Headcount {
   /** The members that hold a place. */
@@ -71,6 +74,25 @@ export const holders = ({ present, taken, begun, replacements }: Progress): read
     : present.filter(
         (entry) => !taken.has(entry) && !begun.has(entry) && !replacements.get(entry.member.id)?.kept,
       );
+
+/** How many of these holders are surplus. */
+export const excessOf = (situation: Situation, shown: readonly Classified[]): number => {
+  const { repair, allocation } = situation.spec;
+  const unwell = shown.filter(({ bucket, member }) => bucket === 'unhealthy' && !member.untagged).length;
+  // A stand-in is not surplus until it is healthy, even while its rollout is held.
+  const standIns = isExchanging(situation, shown)
+    ? 1
+    : shown.filter((entry) => isBootingForRollout(entry) || isReturning(entry)).length;
+  const excess = Math.max(0, shown.length - standIns - declaredSize(allocation));
+  // Unhealthy members are removed first, so some can be waiting for stand-ins only if they make up the whole excess.
+  const mayStandIn = repair.launchFirst && repair.enabled && excess <= unwell;
+  const room = situation.budget.ceiling - sizeOf(situation);
+  return mayStandIn ? Math.max(0, excess - room) : excess;
+};
+
+/** The member was restarted. Its stand-in is not surplus until the member is healthy again. */
+const isReturning = ({ member, bucket, pastGrace }: Classified): boolean =>
+  hasReturned(member) && bucket !== 'healthy' && !pastGrace;
 
 /** Counts the members outside evacuated zones that may have a stand-in beyond the maximum size. */
 export const doubled = ({ zones }: Situation, { replacements }: Progress): number =>

@@ -1,17 +1,17 @@
 import type { LogicalId } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
 import { asideText } from '../../member/set-aside.js';
-import { hasReturned, isReportedEnding, isStaying } from '../../member/standing.js';
+import { isReportedEnding, isStaying } from '../../member/standing.js';
 import { declaredSize } from '../../spec/group-spec.js';
 import { providerName } from '../../spec/instance-plugin.js';
 import { type Blocker, blocked, deferred, wait } from '../../wait.js';
-import { holders } from '../headcount.js';
+import { excessOf, holders } from '../headcount.js';
 import type { Situation } from '../situation.js';
 import { hasDeclaredPlace, sizeOf } from '../situation.js';
-import { exchangedMember, isExchanging, preferredForScaleIn } from '../spot/spot-exchange.js';
+import { exchangedMember, preferredForScaleIn } from '../spot/spot-exchange.js';
 import { marketOf } from '../spot/spot-markets.js';
 import type { Due, Progress } from './removal.js';
-import { isBootingForRollout, removalOrder } from './removal-order.js';
+import { removalOrder } from './removal-order.js';
 import { scaleInStep } from './scale-in-pace.js';
 import { waitsForRunners } from './shrinking.js';
 
@@ -35,21 +35,11 @@ export const dueAsSurplus = (situation: Situation, progress: Progress): readonly
 /** Counts only members that EC2 shows. An absent member may be gone, and a healthy one would then be terminated needlessly. */
 const surplusCattle = (situation: Situation, progress: Progress): readonly Due[] => {
   const present = holders(progress);
-  const { repair } = situation.spec;
   const size = declaredSize(situation.spec.allocation);
   const shown = present.filter((entry) => entry.bucket !== 'absent' && !endsByItself(entry, situation));
   const tagged = shown.filter((entry) => !entry.member.untagged);
   const removable = tagged.filter((entry) => entry.protection === undefined);
-  const unwell = tagged.filter((entry) => entry.bucket === 'unhealthy').length;
-  // A stand-in is not surplus until it is healthy, even while its rollout is held.
-  const standIns = isExchanging(situation, shown)
-    ? 1
-    : shown.filter((entry) => isBootingForRollout(entry) || isReturning(entry)).length;
-  const excess = Math.max(0, shown.length - standIns - size);
-  // Unhealthy members are removed first, so some can be waiting for stand-ins only if they make up the whole excess.
-  const mayStandIn = repair.launchFirst && repair.enabled && excess <= unwell;
-  const room = situation.budget.ceiling - sizeOf(situation);
-  const tooMany = mayStandIn ? Math.max(0, excess - room) : excess;
+  const tooMany = excessOf(situation, shown);
   const runners = waitsForRunners(situation);
   const due = Math.min(tooMany, Math.max(0, shown.length - (runners?.keeps ?? 0)));
   const count = due === 0 ? 0 : Math.min(due, scaleInStep(situation, shown.length));
@@ -96,10 +86,6 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
 /** An event reported the termination of a member that a scale-in may not choose. Counting it would cost a healthy member instead. */
 const endsByItself = ({ member, protection }: Classified, { now }: Situation): boolean =>
   (member.untagged || protection !== undefined) && isReportedEnding(member, now);
-
-/** The member was restarted. Its stand-in is not surplus until the member is healthy again. */
-const isReturning = ({ member, bucket, pastGrace }: Classified): boolean =>
-  hasReturned(member) && bucket !== 'healthy' && !pastGrace;
 
 /** Pets that are no longer declared, and all but the best of several members with one logical ID. */
 const surplusPets = (situation: Situation, present: readonly Classified[]): readonly Due[] => {
