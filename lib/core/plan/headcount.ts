@@ -94,10 +94,23 @@ export const excessOf = (situation: Situation, shown: readonly Classified[]): nu
 const isReturning = ({ member, bucket, pastGrace }: Classified): boolean =>
   hasReturned(member) && bucket !== 'healthy' && !pastGrace;
 
-/** Counts the members outside evacuated zones that may have a stand-in beyond the maximum size. */
-export const doubled = ({ zones }: Situation, { replacements }: Progress): number =>
-  [...replacements].filter(([id, { room, kept }]) => (kept || room === 'beyond') && !zones.leaving.has(id))
-    .length;
+/** The places that a rollout fills, and whether the group exceeds its maximum size. Stand-ins beyond that are additional places. */
+export const placesToRoll = (
+  situation: Situation,
+  { present, replacements }: Progress,
+): { readonly places: number; readonly isOversized: boolean } => {
+  const { zones, budget, spec } = situation;
+  const size = sizeOf(situation);
+  // `present` omits the members that leave a zone.
+  const beyond = [...replacements].filter(
+    ([id, { room, kept }]) => (kept || room === 'beyond') && !zones.leaving.has(id),
+  ).length;
+  const shown = present.filter(({ bucket }) => bucket !== 'absent').length;
+  return {
+    places: size + Math.min(beyond, Math.max(0, present.length - size)),
+    isOversized: shown - beyond > budget.ceiling - size + declaredSize(spec.allocation),
+  };
+};
 
 /**
  * Cattle that EC2 refuses to terminate are drained already, so they get stand-ins beyond the ceiling. The limit keeps a group in which

@@ -1,8 +1,7 @@
 import type { Classified } from '../../member/classify.js';
 import { isHeld, isRolling, type Rollout } from '../../rollout.js';
-import { declaredSize } from '../../spec/group-spec.js';
 import { deferred } from '../../wait.js';
-import { doubled } from '../headcount.js';
+import { placesToRoll } from '../headcount.js';
 import { hasDeclaredPlace, type Situation, sizeOf } from '../situation.js';
 import { launchProvedUntil } from './launch-check.js';
 import { paceUnderBreaker } from './past-breaker.js';
@@ -29,7 +28,7 @@ export const dueForRollout = (situation: Situation, progress: Progress): readonl
 
 /** The rollout's phase limits the number of replacements; the budget decides how many members in service go at once. */
 export const rolloutPace = (situation: Situation, open: readonly Classified[], progress: Progress): Pace => {
-  const { roll, budget, spec, members, zones } = situation;
+  const { roll, budget, members, zones } = situation;
   if (roll === undefined || roll.hold !== undefined || !isReplacing(roll.rollout)) {
     const { phase, waitUntil: until } = roll?.rollout ?? {};
     return {
@@ -38,16 +37,12 @@ export const rolloutPace = (situation: Situation, open: readonly Classified[], p
     };
   }
   const size = sizeOf(situation);
-  // Stand-ins beyond the ceiling are additional places, and no surplus. `present` omits the members that leave a zone.
-  const beyond = doubled(situation, progress);
+  const { places, isOversized } = placesToRoll(situation, progress);
   // `dueAsSurplus` chooses the members that a scale-in removes.
-  const shown = progress.present.filter(({ bucket }) => bucket !== 'absent').length;
-  if (shown - beyond > budget.ceiling - size + declaredSize(spec.allocation))
-    return { most: 0, blocker: deferred('pace', 'the scale-in comes first') };
+  if (isOversized) return { most: 0, blocker: deferred('pace', 'the scale-in comes first') };
   // Every place without an outdated member holds, or will hold, an up-to-date one. Up-to-date members that leave a zone count too, as
   // they do for launches: otherwise a place is freed that only the steady revision may fill, again and again.
   const moving = members.filter((entry) => !entry.outdated && zones.leaving.has(entry.member.id)).length;
-  const places = size + Math.min(beyond, Math.max(0, progress.present.length - size));
   const allowed =
     roll.cap - (places - outdatedOf(situation, progress).length - roll.outdatedOnOrder) - moving;
   const idle = open.filter((entry) => rankOf(entry) < SERVING).length;
