@@ -112,6 +112,11 @@ export const placesToRoll = (
   };
 };
 
+/** Counts the members beyond the size that have been healthy. A member whose health is unknown still holds its own place. */
+export const provedStandIns = (situation: Situation, { taken }: Progress): number =>
+  staying(situation).filter((entry) => entry.member.everHealthy && !taken.has(entry)).length -
+  sizeOf(situation);
+
 /**
  * Cattle that EC2 refuses to terminate are drained already, so they get stand-ins beyond the ceiling. The limit keeps a group in which
  * every termination is refused from doubling. In a quorum, a new member joins only after its predecessor has left.

@@ -1,7 +1,8 @@
 import type { Classified } from '../../member/classify.js';
 import { awaitsLargerVolume } from '../../member/standing.js';
 import { type Blocker, blocked, deferred } from '../../wait.js';
-import { hasDeclaredPlace, inBucket, type Situation, sizeOf, staying } from '../situation.js';
+import { provedStandIns } from '../headcount.js';
+import { hasDeclaredPlace, inBucket, type Situation, sizeOf } from '../situation.js';
 import { LOST_TAGS } from './guards.js';
 import { hasFix } from './past-breaker.js';
 import { type Due, type Justification, type Pace, type Progress, withCounts } from './removal.js';
@@ -39,16 +40,12 @@ const whyNot = (situation: Situation, entry: Classified): Blocker | undefined =>
     : undefined;
 };
 
-/**
- * With `LaunchFirst`: as many failed members as have a stand-in by now. An instance that was never healthy is no stand-in yet, and is
- * itself terminated at once. A member whose health is unknown still holds its own place.
- */
+/** With `LaunchFirst`: as many failed members as have a stand-in by now. One that was never healthy is terminated at once. */
 export const repairPace = (situation: Situation, _: unknown, progress: Progress): Pace | undefined => {
   if (!situation.spec.repair.launchFirst || situation.spec.allocation.kind !== 'size') return undefined;
   const counts = ({ member }: Classified) => member.everHealthy;
-  const served = staying(situation).filter((entry) => counts(entry) && !progress.taken.has(entry)).length;
   const blocker = deferred('stand-in', 'its replacement is not healthy yet');
-  return { most: served - sizeOf(situation), blocker, counts };
+  return { most: provedStandIns(situation, progress), blocker, counts };
 };
 
 const reasonOf = (situation: Situation, entry: Classified, healthy: number): Justification => {
