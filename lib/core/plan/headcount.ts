@@ -2,7 +2,7 @@
 
 import type { InstanceId } from '../base/ids.js';
 import type { Classified } from '../member/classify.js';
-import { hasReturned, isInterrupted } from '../member/standing.js';
+import { hasReturned, isAside, isInterrupted } from '../member/standing.js';
 import { declaredSize } from '../spec/group-spec.js';
 import type { Progress } from './remove/removal.js';
 import { isBootingForRollout } from './remove/removal-order.js';
@@ -116,6 +116,13 @@ export const placesToRoll = (
 export const provedStandIns = (situation: Situation, { taken }: Progress): number =>
   staying(situation).filter((entry) => entry.member.everHealthy && !taken.has(entry)).length -
   sizeOf(situation);
+
+/** The places that are empty after this plan's removals so far. A pet that is set aside keeps its place. */
+export const vacatedPlaces = (situation: Situation, { present, taken }: Progress): number =>
+  sizeOf(situation) -
+  present.filter((entry) => !taken.has(entry)).length -
+  situation.zones.leaving.size -
+  (situation.spec.allocation.kind === 'size' ? 0 : situation.members.filter(isAside).length);
 
 /**
  * Cattle that EC2 refuses to terminate are drained already, so they get stand-ins beyond the ceiling. The limit keeps a group in which

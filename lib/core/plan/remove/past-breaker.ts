@@ -2,10 +2,10 @@
 
 import type { Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
-import { isAside } from '../../member/standing.js';
 import { isHeld, isRolling } from '../../rollout.js';
 import { deferred } from '../../wait.js';
-import { onOrder, type Situation, sizeOf } from '../situation.js';
+import { vacatedPlaces } from '../headcount.js';
+import { onOrder, type Situation } from '../situation.js';
 import type { Pace, Progress } from './removal.js';
 
 /** EC2's launch times are in whole seconds, and by another clock. */
@@ -29,13 +29,6 @@ export const replacesPastBreaker = (situation: Situation): boolean =>
 /** A rollout launched the member, and it has never worked. Its failure says nothing about the others. */
 export const isFailedCanary = ({ member, proving }: Classified): boolean =>
   proving || (member.proving !== undefined && !member.everHealthy);
-
-/** The places that are empty after this plan's removals so far. A pet that is set aside keeps its place. */
-const vacatedPlaces = (situation: Situation, { present, taken }: Progress): number =>
-  sizeOf(situation) -
-  present.filter((entry) => !taken.has(entry)).length -
-  situation.zones.leaving.size -
-  (situation.spec.allocation.kind === 'size' ? 0 : situation.members.filter(isAside).length);
 
 /**
  * One member is replaced first. Once a member that was launched since the breaker opened is healthy, two replacements may be under way for
