@@ -42,8 +42,8 @@ export interface Situated {
 const SLOTS = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 const DAY = 24 * HOUR;
 
-/** A group is a function of its seed, which is cheaper than a tree of arbitraries and is all that a failure has to print. */
-export const situatedOf = (seed: number): Situated => {
+/** Random choices that depend only on the seed. */
+export const choicesOf = (seed: number) => {
   let state = seed;
   const random = () => {
     state = (state + 0x6d2b79f5) | 0;
@@ -53,6 +53,12 @@ export const situatedOf = (seed: number): Situated => {
   };
   const oneIn = (n: number) => random() < 1 / n;
   const pick = <T>(...values: readonly T[]): T => values[Math.floor(random() * values.length)] as T;
+  return { oneIn, pick };
+};
+
+/** A group is a function of its seed, which is cheaper than a tree of arbitraries and is all that a failure has to print. */
+export const situatedOf = (seed: number): Situated => {
+  const { oneIn, pick } = choicesOf(seed);
   const soon = () => NOON + pick(20 * SECOND, 3 * MINUTE, 25 * MINUTE, 5 * HOUR);
 
   const isPets = oneIn(3);

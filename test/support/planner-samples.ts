@@ -188,6 +188,23 @@ export const booting = (id: string, ageMs = 30 * SECOND, change: Change = {}) =>
     ...change,
   });
 
+/** The member has shut itself down, and EC2 has stopped it. */
+export const halted = (id: string, forMs = 11 * MINUTE, change: Change = {}) =>
+  unhealthy(id, forMs, {
+    state: 'stopped',
+    stateReason: { code: 'Client.InstanceInitiatedShutdown', message: '' },
+    ...change,
+  });
+
+/** The member's health checks have run since its launch, and it has answered none. */
+export const unreached = (id: string, ageMs = 11 * MINUTE, change: Change = {}) =>
+  booting(id, ageMs, {
+    healthReason: 'its agent is not online',
+    unanswered: true,
+    unreached: true,
+    ...change,
+  });
+
 export const absent = (id: string, forMs = 20 * SECOND, change: Change = {}) =>
   member(id, { absentSince: NOON - forMs, ...change });
 

@@ -119,9 +119,10 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'launch one more than the maximum size',
-    file: 'lib/core/plan/launch/plan-launches.ts',
-    find: 'Math.min(size + standIns.length - filled, room),',
-    replace: 'Math.min(size + standIns.length - filled, room) + (filled < size ? 1 : 0),',
+    file: 'lib/core/plan/headcount.ts',
+    find: 'const filled = present.length + onOrder(situation);',
+    replace:
+      'const there = present.length + onOrder(situation); const filled = there - Number(there < sizeOf(situation));',
     rule: 'ceiling',
     seed: 1,
   },

@@ -186,7 +186,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'grow from a revision that the committer may not use',
     file: 'lib/core/plan/launch/launch-revision.ts',
-    find: 'Math.min(rest, fallbackRoom(situation, steady))',
+    find: 'Math.min(rest, fallbackRoom(situation, steady) - used(steady))',
     replace: 'rest',
     rule: 'heal',
     series: 'account',

@@ -25,16 +25,31 @@ export const breakerPace = ({ breaker: { breaker, pace, closesAt } }: Situation)
   deferred('breaker', `breaker: ${breaker.reason ?? 'tripped'}; ${pace} at a time`, { until: closesAt });
 
 /**
- * How many instances of a revision may be launched now, and what holds back the rest. Failures of another revision do not count.
- * `planned`: the launches of other revisions in this plan.
+ * `usual`: nothing during a back-off, and a tenth of the group at a time after a failed launch or while the breaker is open. The breaker
+ * admits at least one launch for each member of a failing zone. `tenth`: the same, but always a tenth at a time. `at-once`: neither
+ * back-off nor breaker applies. EC2's rate limits every pace.
  */
-export const limitOf = (situation: Situation, revision: Revision, planned: number): Limit => {
+export type LaunchPace = 'usual' | 'tenth' | 'at-once';
+
+/** The earlier launches of this plan: of all revisions, and of the one in question. */
+interface Planned {
+  readonly all: number;
+  readonly own: number;
+}
+
+/** How many instances of a revision may be launched now, and what holds back the rest. Failures of another revision do not count. */
+export const limitOf = (
+  situation: Situation,
+  revision: Revision,
+  planned: Planned,
+  kind: LaunchPace = 'usual',
+): Limit => {
   const { breaker, now } = situation;
   const { pace, holding } = breaker;
   const { failures, notBefore, reason } = backoffFor(situation, revision);
   const isDeclared = revision === situation.revision;
   const of = isDeclared ? '' : ` of revision ${revision.number}`;
-  if (!now.reached(notBefore))
+  if (kind !== 'at-once' && !now.reached(notBefore))
     return {
       most: 0,
       blocker: deferred(
@@ -53,19 +68,13 @@ export const limitOf = (situation: Situation, revision: Revision, planned: numbe
         { until: launchTurn },
       ),
     };
+  if (kind === 'at-once') return { most: Number.POSITIVE_INFINITY, blocker: breakerPace(situation) };
   const booting = inBucket(situation, 'booting');
+  const atOnce = Math.max(pace, kind === 'usual' ? (situation.failingZone?.replaced.size ?? 0) : 0);
+  const most = Math.max(0, atOnce - planned.all - onOrder(situation) - booting.length);
   // The breaker only limits repair: a rollout replaces what it has terminated (docs/internals/protocol/replacement.md#breaker-back-off-freeze).
-  if (holding && !replacesPastBreaker(situation))
-    return {
-      most: Math.max(
-        0,
-        Math.max(pace, situation.failingZone?.replaced.size ?? 0) -
-          planned -
-          onOrder(situation) -
-          booting.length,
-      ),
-      blocker: breakerPace(situation),
-    };
+  if (holding && !replacesPastBreaker(situation)) return { most, blocker: breakerPace(situation) };
+  if (kind === 'tenth') return { most, blocker: deferred('pace', `${pace} at a time`) };
   const blocker = deferred('pace', `after a failed launch${of} ${pace} at a time: ${reason}`);
   if (holding || failures === 0) return { most: Number.POSITIVE_INFINITY, blocker };
   const underWay = launchOrders(situation)
@@ -74,7 +83,7 @@ export const limitOf = (situation: Situation, revision: Revision, planned: numbe
       (sum, { count }) => sum + count,
       booting.filter(({ outdated }) => outdated !== isDeclared).length,
     );
-  return { most: Math.max(0, pace - underWay), blocker };
+  return { most: Math.max(0, pace - underWay - planned.own), blocker };
 };
 
 /**

@@ -16,7 +16,7 @@ import type { Plan } from '../../plan.js';
 import { fallbackLimitOf } from '../../revision/fallback-limit.js';
 import { isHeld, waitsForApproval } from '../../rollout.js';
 import type { Revision } from '../../spec/group-spec.js';
-import { deferred, launchWait, type Wait } from '../../wait.js';
+import { type Blocker, deferred, launchWait, type Wait } from '../../wait.js';
 import { type Roll, type Situation, staying } from '../situation.js';
 import { candidatesOf } from './candidate.js';
 import { areAllRefused } from './holds.js';
@@ -33,33 +33,33 @@ export interface LaunchSource {
 }
 
 /**
- * Divides launches among revisions. `missing` of them fill empty places, and the others are stand-ins. While a rollout is held or its
- * phase allows no more of the declared revision, the rest comes from the steady revision, so that repairs never spread an unproved
- * config. Without a steady revision the rest is deferred.
+ * Divides launches among revisions, after those that are `planned` already. While a rollout is held or its phase allows no more of the
+ * declared revision, the rest comes from the steady revision, so that repairs never spread an unproved config. Without a steady revision
+ * the rest is deferred.
  */
 export const launchSources = (
   situation: Situation,
   count: number,
-  missing: number,
+  planned: readonly LaunchSource[] = [],
 ): { readonly sources: readonly LaunchSource[]; readonly waits: readonly Wait[] } => {
   const { roll, steady, revision } = situation;
-  const fresh = roll === undefined ? count : Math.min(count, Math.max(0, roll.room));
-  // An outdated stand-in would be replaced next, so one is launched only while the rollout is held.
-  const needed = isHeld(roll?.rollout) ? count : Math.min(count, missing);
-  const rest = Math.max(0, needed - fresh);
+  const used = (of: Revision) => planned.reduce((sum, it) => (it.revision === of ? sum + it.count : sum), 0);
+  const fresh = roll === undefined ? count : Math.min(count, roll.room - used(revision));
+  const rest = count - fresh;
   const sources: LaunchSource[] = [];
   if (fresh > 0) sources.push({ count: fresh, revision, note: '' });
   if (rest === 0) return { sources, waits: [] };
-  const held = (places: number, why: string) => [
-    launchWait(places, deferred('rollout', why, { until: roll?.rollout.waitUntil })),
-  ];
-  if (steady === undefined) return { sources, waits: held(rest, whyNoMore(roll)) };
+  const blocker = noMoreDeclared(situation);
+  if (steady === undefined) return { sources, waits: [launchWait(rest, blocker)] };
   const note = `, from revision ${steady.number}: the rollout is ${roll?.rollout.status ?? 'paused'}`;
-  const allowed = Math.min(rest, fallbackRoom(situation, steady));
+  const allowed = Math.min(rest, fallbackRoom(situation, steady) - used(steady));
   if (allowed > 0) sources.push({ count: allowed, revision: steady, steady: true, note });
-  const why = `${whyNoMore(roll)}, and its committer may not use revision ${steady.number}`;
-  return { sources, waits: allowed === rest ? [] : held(rest - allowed, why) };
+  const why = `${blocker.why}, and its committer may not use revision ${steady.number}`;
+  return { sources, waits: allowed === rest ? [] : [launchWait(rest - allowed, { ...blocker, why })] };
 };
+
+export const noMoreDeclared = ({ roll }: Situation): Blocker =>
+  deferred('rollout', whyNoMore(roll), { until: roll?.rollout.waitUntil });
 
 const fallbackRoom = (situation: Situation, steady: Revision): number => {
   const { group, roll, zones } = situation;

@@ -1,36 +1,23 @@
 import type { LogicalId } from '../../base/ids.js';
-import { terminatesInstance } from '../../group/order.js';
 import type { Action, VolumeAction } from '../../plan.js';
 import { returningPlaces } from '../../volumes/returning.js';
 import { type Blocker, blocked, deferred, launchWait, quiet, type Wait } from '../../wait.js';
 import { disksForSlot, newVolume } from '../disks-for-slot.js';
-import { headcount } from '../headcount.js';
 import { needsOneMore } from '../leader-quorum.js';
 import { poolsForSlot } from '../placement.js';
 import type { Replacements } from '../replacements.js';
-import {
-  hasDeclaredPlace,
-  inBucket,
-  launchOrders,
-  onOrder,
-  type PartialPlan,
-  type Situation,
-  sizeOf,
-  staying,
-} from '../situation.js';
-import { interruptionNote } from '../spot/interruptions.js';
+import { hasDeclaredPlace, launchOrders, type PartialPlan, type Situation, staying } from '../situation.js';
 import { placeOf } from './candidate.js';
-import { type PoolChooser, poolChooser } from './choose-pools.js';
+import { poolChooser } from './choose-pools.js';
 import { countOf, heldByCluster, withDataFirst } from './held-by-cluster.js';
-import { lastEndedBySlot, lastEndedNote, unproved, whyMissing } from './last-ended.js';
+import { lastEndedBySlot, lastEndedNote, unproved } from './last-ended.js';
+import { launchCattle } from './launch-cattle.js';
 import { breakerPace, limitOf, withinLimit } from './launch-limit.js';
 import { whyNotPlaced } from './launch-problems.js';
 import { type LaunchSource, lastRunSource, launchSources } from './launch-revision.js';
 import { launchesBlocker } from './never-listed.js';
 import { seedFirst } from './seed-first.js';
 
-/** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
-const MAX_PER_ORDER = 100;
 const MAX_OPEN_ORDERS = 10;
 
 /** Fills empty places, cattle by number and pets by name, as far as back-off, breaker, ceiling and capacity allow. */
@@ -52,93 +39,6 @@ export const planLaunches = (situation: Situation, replacements: Replacements): 
     ...part,
     actions: part.actions.slice(0, room),
     waits: [...part.waits, launchWait(countOf(cut), deferred('open-orders', why))],
-  };
-};
-
-const launchCattle = (situation: Situation, replacements: Replacements): PartialPlan => {
-  const { present, filled, replaced, ceiling, room, drained } = headcount(situation, replacements);
-  const size = sizeOf(situation);
-  const standIns = [...replaced.values()];
-  const moving = standIns.filter((it) => it.room === 'beyond' && it.cause !== 'spot-exchange').length;
-  const repairs = standIns.filter(({ cause }) => cause === 'repair').length;
-  const wanted = Math.max(
-    Math.min(size + standIns.length - filled, room),
-    Math.min(size + repairs - filled, room + drained),
-  );
-  const crowded = size - filled - Math.max(0, wanted);
-  const why = `at most ${ceiling} may run, including those that are leaving`;
-  const waits = crowded > 0 ? [quiet(launchWait(crowded, deferred('ceiling', why)))] : [];
-  if (wanted <= 0) return { actions: [], waits };
-  // While the breaker is open, only members whose termination EC2 has confirmed are replaced.
-  const provable = Math.max(0, wanted - (situation.breaker.holding ? unproved(situation).length : 0));
-  const urgent = moving === 0 ? 0 : Math.max(0, moving - freedForDeclared(situation));
-  const shared = launchSources(situation, provable, size + urgent - filled);
-  if (provable < wanted) waits.push(launchWait(wanted - provable, breakerPace(situation)));
-  const sources: LaunchSource[] = [];
-  let count = 0;
-  for (const source of shared.sources) {
-    const { most, blocker } = limitOf(situation, source.revision, count);
-    if (most < source.count) waits.push(launchWait(source.count - most, blocker));
-    if (most > 0) sources.push({ ...source, count: Math.min(most, source.count) });
-    count += Math.min(most, source.count);
-  }
-  waits.push(...shared.waits);
-  if (count === 0) return { actions: [], waits };
-  const ordered = onOrder(situation) > 0 ? `, ${onOrder(situation)} on order` : '';
-  const extra = filled + count > size ? `, ${filled + count - size} to stand in` : '';
-  const reason = `${present} of ${size} present${ordered}${extra}${launchNote(situation, replacements)}`;
-  const chooser = poolChooser(situation, new Set(replaced.keys()));
-  const parts = sources.map((source) => launchFrom(situation, source, reason, chooser));
-  return {
-    actions: parts.flatMap((part) => part.actions),
-    waits: [...waits, ...parts.flatMap((part) => part.waits)],
-  };
-};
-
-/**
- * The up-to-date members that this plan terminates. The rollout has room for their successors in the next plan, and would then terminate
- * at once an evacuation's stand-in from the steady revision.
- */
-const freedForDeclared = (situation: Situation): number => {
-  const ordered = new Set(situation.group.orders.filter(terminatesInstance).map(({ instance }) => instance));
-  return inBucket(situation, 'leaving').filter(
-    ({ member, outdated, interrupted }) => !outdated && !interrupted && !ordered.has(member.id),
-  ).length;
-};
-
-/** Why instances are launched: for stand-ins beyond the ceiling, an interruption, growth, or the last termination. */
-const launchNote = (situation: Situation, replacements: Replacements): string => {
-  const noted = [...replacements.values()].filter(({ room }) => room === 'beyond');
-  const [first] = noted;
-  if (first === undefined) return interruptionNote(situation) ?? whyMissing(situation);
-  if (first.cause === 'spot-exchange') return ` ${first.note}`;
-  return `; ${noted.filter(({ cause }) => cause === first.cause).length} ${first.note}`;
-};
-
-const launchFrom = (
-  situation: Situation,
-  source: LaunchSource,
-  why: string,
-  chooser: PoolChooser,
-): PartialPlan => {
-  const chosen = chooser.choose(source.revision, source.count);
-  const missing = source.count - chosen.reduce((sum, { count }) => sum + count, 0);
-  const steady = source.steady ? { steady: source.steady } : {};
-  const actions = chosen.flatMap(({ pool, count: share, note, spotFull }) =>
-    chunks(share, source.revision.pins.capabilities === undefined ? MAX_PER_ORDER : 1).map(
-      (chunk): Action => ({
-        kind: 'launch',
-        count: chunk,
-        ...placeOf(pool),
-        ...steady,
-        ...(spotFull && { spotFull }),
-        reason: `${why}${source.note}${note}`,
-      }),
-    ),
-  );
-  return {
-    actions,
-    waits: missing > 0 ? [launchWait(missing, whyNotPlaced(situation, source.revision))] : [],
   };
 };
 
@@ -215,11 +115,11 @@ const admitPets = (situation: Situation, empty: readonly LogicalId[], waits: Wai
       deferred('ceiling', 'instances that are no longer declared must be terminated first'),
     ),
   ];
-  const shared = launchSources(situation, slots.length, slots.length);
+  const shared = launchSources(situation, slots.length);
   const sources = new Map<LogicalId, LaunchSource>();
   for (const source of shared.sources) {
     const share = slots.splice(0, source.count);
-    const limit = limitOf(situation, source.revision, sources.size);
+    const limit = limitOf(situation, source.revision, { all: sources.size, own: 0 });
     for (const slot of only(withinLimit(situation, source.revision, limit, share), share, limit.blocker))
       sources.set(slot, source);
   }
@@ -284,6 +184,3 @@ const placesLeft = (situation: Situation): number => {
   for (const order of launchOrders(situation)) if (order.slot !== undefined) held.add(order.slot);
   return Math.max(budget.ceiling - held.size - going, Number(needsOneMore(situation)));
 };
-
-const chunks = (count: number, most: number): readonly number[] =>
-  Array.from({ length: Math.ceil(count / most) }, (_, index) => Math.min(most, count - index * most));

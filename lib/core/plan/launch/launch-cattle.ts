@@ -1,0 +1,212 @@
+import type { Action } from '../../plan.js';
+import { rolloutFacts } from '../../rollout/rollout-facts.js';
+import { isHeld } from '../../rollout.js';
+import { deferred, launchWait, quiet, type Wait } from '../../wait.js';
+import { type Headcount, headcount } from '../headcount.js';
+import type { Replacements } from '../replacements.js';
+import { onOrder, type PartialPlan, type Situation, sizeOf } from '../situation.js';
+import { interruptionNote } from '../spot/interruptions.js';
+import { placeOf } from './candidate.js';
+import { type PoolChooser, poolChooser } from './choose-pools.js';
+import { unproved, whyMissing } from './last-ended.js';
+import {
+  LAUNCH_CAUSES,
+  type LaunchPurpose,
+  type LaunchRow,
+  mayUseSteady,
+  purposeOf,
+} from './launch-causes.js';
+import { breakerPace, limitOf } from './launch-limit.js';
+import { whyNotPlaced } from './launch-problems.js';
+import { type LaunchSource, launchSources, noMoreDeclared } from './launch-revision.js';
+
+/** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
+const MAX_PER_ORDER = 100;
+
+const PURPOSES = Object.keys(LAUNCH_CAUSES) as readonly LaunchPurpose[];
+
+/** The launches of one cause. */
+interface Demand {
+  readonly purpose: LaunchPurpose;
+  readonly row: LaunchRow;
+  readonly count: number;
+}
+
+interface Sourced extends Demand, LaunchSource {}
+
+/** The one path to a launch of cattle. Each cause passes its room, its revision and its pace; every step adds what it drops to `waits`. */
+export const launchCattle = (situation: Situation, replacements: Replacements): PartialPlan => {
+  const heads = headcount(situation, replacements);
+  const { present, filled, replaced } = heads;
+  const size = sizeOf(situation);
+  if (filled >= size + replaced.size) return { actions: [], waits: [] };
+  const waits: Wait[] = [];
+  const fitting = withinRoom(heads, demandsOf(situation, heads), waits);
+  const sourced = withRevisions(situation, withoutUnproved(situation, fitting, waits), waits);
+  const admitted = atPace(situation, sourced, waits);
+  const count = total(admitted);
+  if (count === 0) return { actions: [], waits: merged(waits) };
+  const ordered = onOrder(situation) > 0 ? `, ${onOrder(situation)} on order` : '';
+  const extra = filled + count > size ? `, ${filled + count - size} to stand in` : '';
+  const reason = `${present} of ${size} present${ordered}${extra}${launchNote(situation, replacements)}`;
+  const chooser = poolChooser(situation, new Set(replaced.keys()));
+  const parts = batchesOf(admitted).map((batch) => launchFrom(situation, batch, reason, chooser));
+  return {
+    actions: parts.flatMap((part) => part.actions),
+    waits: [...merged(waits), ...parts.flatMap((part) => part.waits)],
+  };
+};
+
+const total = (all: readonly { readonly count: number }[]): number =>
+  all.reduce((sum, { count }) => sum + count, 0);
+
+/** The instances that each cause lacks. Those that run beyond the size already count for the first causes. */
+const demandsOf = (situation: Situation, { filled, replaced, ceiling }: Headcount): readonly Demand[] => {
+  const places = new Map<LaunchPurpose, number>([['refill', sizeOf(situation)]]);
+  for (const replacement of replaced.values()) {
+    const purpose = purposeOf(replacement);
+    places.set(purpose, (places.get(purpose) ?? 0) + 1);
+  }
+  let wanted = 0;
+  let covered = filled;
+  return PURPOSES.flatMap((purpose) => {
+    const row: LaunchRow = LAUNCH_CAUSES[purpose];
+    // A member for which `MaxSurge` has no place waits for the budget, and not for a launch.
+    wanted = Math.min(ceiling, wanted + (places.get(purpose) ?? 0));
+    const count = Math.max(0, wanted - covered);
+    covered += count;
+    return count > 0 ? { purpose, row, count } : [];
+  });
+};
+
+const withinRoom = (
+  { ceiling, room, drained }: Headcount,
+  demands: readonly Demand[],
+  waits: Wait[],
+): readonly Demand[] => {
+  const blocker = deferred('ceiling', `at most ${ceiling} may run, including those that are leaving`);
+  let left = room;
+  return demands.map((demand) => {
+    const count = Math.max(0, Math.min(demand.count, left + (demand.row.room === 'drained' ? drained : 0)));
+    if (count < demand.count) waits.push(quiet(launchWait(demand.count - count, blocker)));
+    left -= count;
+    return { ...demand, count };
+  });
+};
+
+/** While the breaker is open, only members whose termination EC2 has confirmed are replaced. */
+const withoutUnproved = (
+  situation: Situation,
+  demands: readonly Demand[],
+  waits: Wait[],
+): readonly Demand[] => {
+  let doubtful = situation.breaker.holding ? unproved(situation).length : 0;
+  return demands.map((demand) => {
+    const dropped = Math.min(demand.count, doubtful);
+    if (dropped > 0) waits.push(launchWait(dropped, breakerPace(situation)));
+    doubtful -= dropped;
+    return { ...demand, count: demand.count - dropped };
+  });
+};
+
+const withRevisions = (
+  situation: Situation,
+  demands: readonly Demand[],
+  waits: Wait[],
+): readonly Sourced[] => {
+  const sourced: Sourced[] = [];
+  let room = situation.roll?.room ?? Number.POSITIVE_INFINITY;
+  let freed = Number.isFinite(room) ? freedForDeclared(situation) : 0;
+  for (const demand of demands) {
+    const rest = Math.max(0, demand.count - room);
+    const later = mayUseSteady(situation, demand.row) ? Math.min(rest, freed) : rest;
+    if (later > 0) waits.push(quiet(launchWait(later, noMoreDeclared(situation))));
+    const shared = launchSources(situation, demand.count - later, sourced);
+    sourced.push(...shared.sources.map((source) => ({ ...demand, ...source })));
+    waits.push(...shared.waits);
+    room -= demand.count - rest;
+    freed = Math.max(0, freed - later);
+  }
+  return sourced;
+};
+
+/**
+ * The room for the declared revision that this plan's removals free. The next plan has it, and a running rollout would then terminate
+ * at once an instance of the steady revision.
+ */
+const freedForDeclared = ({ group, members, roll }: Situation): number =>
+  roll === undefined || isHeld(roll.rollout)
+    ? 0
+    : Math.max(0, roll.cap - rolloutFacts(members, group).fresh - roll.room);
+
+const atPace = (situation: Situation, sourced: readonly Sourced[], waits: Wait[]): readonly Sourced[] => {
+  const admitted: Sourced[] = [];
+  for (const one of sourced) {
+    const own = total(admitted.filter(({ revision }) => revision === one.revision));
+    const { most, blocker } = limitOf(situation, one.revision, { all: total(admitted), own }, one.row.pace);
+    if (most < one.count) waits.push(launchWait(one.count - most, blocker));
+    if (most > 0) admitted.push({ ...one, count: Math.min(most, one.count) });
+  }
+  return admitted;
+};
+
+/** Causes share their orders, so that a plan needs no more calls than it has pools. */
+const batchesOf = (admitted: readonly Sourced[]): readonly Sourced[] => {
+  const batches: Sourced[] = [];
+  for (const one of admitted) {
+    const at = batches.findIndex(({ revision }) => revision === one.revision);
+    const known = batches[at];
+    if (known === undefined) batches.push(one);
+    else batches[at] = { ...known, count: known.count + one.count };
+  }
+  return batches;
+};
+
+/** Launches that wait for the same reason have one status line. */
+const merged = (waits: readonly Wait[]): readonly Wait[] => {
+  const byReason = new Map<string, Wait>();
+  for (const { work, what: _, ...blocker } of waits) {
+    const key = `${blocker.quiet} ${blocker.why}`;
+    byReason.set(key, launchWait(work.count + (byReason.get(key)?.work.count ?? 0), blocker));
+  }
+  return [...byReason.values()];
+};
+
+/** Why instances are launched: for stand-ins beyond the ceiling, an interruption, growth, or the last termination. */
+const launchNote = (situation: Situation, replacements: Replacements): string => {
+  const noted = [...replacements.values()].filter(({ room }) => room === 'beyond');
+  const [first] = noted;
+  if (first === undefined) return interruptionNote(situation) ?? whyMissing(situation);
+  if (first.cause === 'spot-exchange') return ` ${first.note}`;
+  return `; ${noted.filter(({ cause }) => cause === first.cause).length} ${first.note}`;
+};
+
+const launchFrom = (
+  situation: Situation,
+  source: LaunchSource,
+  why: string,
+  chooser: PoolChooser,
+): PartialPlan => {
+  const chosen = chooser.choose(source.revision, source.count);
+  const missing = source.count - chosen.reduce((sum, { count }) => sum + count, 0);
+  const steady = source.steady ? { steady: source.steady } : {};
+  const actions = chosen.flatMap(({ pool, count: share, note, spotFull }) =>
+    chunks(share, source.revision.pins.capabilities === undefined ? MAX_PER_ORDER : 1).map(
+      (chunk): Action => ({
+        kind: 'launch',
+        count: chunk,
+        ...placeOf(pool),
+        ...steady,
+        ...(spotFull && { spotFull }),
+        reason: `${why}${source.note}${note}`,
+      }),
+    ),
+  );
+  return {
+    actions,
+    waits: missing > 0 ? [launchWait(missing, whyNotPlaced(situation, source.revision))] : [],
+  };
+};
+
+const chunks = (count: number, most: number): readonly number[] =>
+  Array.from({ length: Math.ceil(count / most) }, (_, index) => Math.min(most, count - index * most));

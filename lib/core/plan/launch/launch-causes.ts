@@ -1,0 +1,46 @@
+/** Every reason to launch cattle, in the order in which a plan serves them. docs/internals/protocol/replacement.md has the same table. */
+
+import { isHeld } from '../../rollout.js';
+import { isReplacing } from '../remove/rollout-removals.js';
+import type { Replacement } from '../replacements.js';
+import type { Situation } from '../situation.js';
+import type { LaunchPace } from './launch-limit.js';
+
+export interface LaunchRow {
+  /**
+   * When the steady revision supplies the instances that a rollout does not allow of the declared one: `always`, while the rollout is
+   * `waiting` or held, or only while it is `held`. A rollout that is replacing members would replace an outdated stand-in next.
+   */
+  readonly steady: 'always' | 'waiting' | 'held';
+  /**
+   * `surge`: within the maximum size. `drained`: the same, without counting the draining members that are out of service. `beyond`:
+   * each stand-in raises the maximum size by one.
+   */
+  readonly room: 'surge' | 'drained' | 'beyond';
+  readonly pace: LaunchPace;
+}
+
+export const LAUNCH_CAUSES = {
+  refill: { steady: 'always', room: 'drained', pace: 'usual' },
+  'zone-failure': { steady: 'always', room: 'beyond', pace: 'usual' },
+  evacuation: { steady: 'always', room: 'beyond', pace: 'usual' },
+  'named-silent': { steady: 'always', room: 'beyond', pace: 'usual' },
+  'launch-first': { steady: 'waiting', room: 'drained', pace: 'usual' },
+  surge: { steady: 'held', room: 'surge', pace: 'usual' },
+  'spot-exchange': { steady: 'held', room: 'beyond', pace: 'usual' },
+} as const satisfies Record<string, LaunchRow>;
+
+export type LaunchPurpose = keyof typeof LAUNCH_CAUSES;
+
+/** The row of a member's stand-in. */
+export const purposeOf = ({ cause, room }: Replacement): LaunchPurpose => {
+  if (room === 'surge') return cause === 'repair' ? 'launch-first' : 'surge';
+  return hasRow(cause) ? cause : 'named-silent';
+};
+
+const hasRow = (cause: string): cause is LaunchPurpose => cause in LAUNCH_CAUSES;
+
+export const mayUseSteady = ({ roll }: Situation, { steady }: LaunchRow): boolean =>
+  steady === 'always' ||
+  isHeld(roll?.rollout) ||
+  (steady === 'waiting' && roll !== undefined && (roll.hold !== undefined || !isReplacing(roll.rollout)));
