@@ -93,6 +93,19 @@ export interface Breaker {
   /** Set while it is tripped. */
   readonly openSince?: Instant;
   readonly reason?: string;
+  /** While it is tripped: the size that its limit follows from. */
+  readonly size?: number;
+  /** Since when the desired size has been larger than that. */
+  readonly grownAt?: Instant;
+  /** Also set while it is closed, since it may trip before the instances are launched. */
+  readonly growth?: Growth;
+}
+
+/** An increase of the desired size to `size`. It is complete once `launches` instances have a launch time of `from` or later. */
+export interface Growth {
+  readonly size: number;
+  readonly from: Instant;
+  readonly launches: number;
 }
 
 /** A revision that has converged, and that instances can be launched from again. */

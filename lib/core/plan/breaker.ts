@@ -9,6 +9,9 @@ import { declaredSize, type GroupSpec } from '../spec/group-spec.js';
 /** How far back a failure still counts: BOSH's meltdown window of 600 s. */
 export const BREAKER_WINDOW_MS = 600_000;
 
+/** EC2's launch times are in whole seconds, and by another clock. */
+export const LAUNCH_SKEW_MS = 10_000;
+
 export interface BreakerState {
   readonly breaker: Breaker;
   /** Repair is held back: the breaker is tripped, and no override is in force. */
@@ -31,7 +34,9 @@ export const breakerState = (
   now: Now,
   overrideUntil: Instant | undefined,
 ): BreakerState => {
-  const size = declaredSize(spec.allocation);
+  const desired = declaredSize(spec.allocation);
+  const proved = provedSize(before, members, desired, now);
+  const { size } = proved;
   const threshold = breakerLimit(spec, size);
   const places = new Map<string, Instant>();
   const fixed = fixedMembers(members, now);
@@ -42,16 +47,36 @@ export const breakerState = (
   }
   const ends = [...places.values()].sort((a, b) => (a > b ? -1 : Number(a < b)));
   const closesAt = ends[threshold] ?? 0;
-  const pace = Math.max(1, Math.floor(size / 10));
+  const pace = Math.max(1, Math.floor(desired / 10));
   if (reached(now, closesAt)) return { breaker: {}, holding: false, pace, closesAt };
   const failed = ends.filter((until) => !reached(now, until)).length;
   const reason = `${failed} unhealthy, or gone within 10 minutes, more than ${threshold} in a group of ${size}`;
+  const growing = size < desired ? `; the size of ${desired} counts once its new instances are healthy` : '';
   return {
-    breaker: { openSince: before.openSince ?? instantOf(now), reason },
+    breaker: { openSince: before.openSince ?? instantOf(now), reason: `${reason}${growing}`, ...proved },
     holding: reached(now, overrideUntil ?? 0),
     pace,
     closesAt,
   };
+};
+
+/**
+ * The size that the limit follows from. While the breaker is open, a larger size counts only once its new instances are healthy.
+ * Otherwise the scale-out that answers an overload lets repair terminate the overloaded members.
+ */
+const provedSize = (
+  before: Breaker,
+  members: readonly Classified[],
+  desired: number,
+  now: Now,
+): { readonly size: number; readonly grownAt?: Instant } => {
+  const { size = desired, grownAt = instantOf(now) } = before;
+  if (desired <= size) return { size: desired };
+  const added = members.filter(({ member }) => member.launchedAt >= grownAt - LAUNCH_SKEW_MS);
+  const isProved =
+    added.filter(({ bucket }) => bucket === 'healthy').length >= desired - size &&
+    !added.some(({ bucket }) => bucket === 'booting');
+  return isProved ? { size: desired } : { size, grownAt };
 };
 
 /** How many members may fail at once without tripping the breaker. */

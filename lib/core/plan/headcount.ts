@@ -17,6 +17,8 @@ export interface Headcount {
   readonly filled: number;
   /** The members that get a stand-in. */
   readonly replaced: Replacements;
+  /** How many of them get it beyond the maximum size. */
+  readonly beyond: number;
   /** The maximum size, plus the stand-ins that may exceed it. */
   readonly ceiling: number;
   /** How many more instances fit under the ceiling. */
@@ -32,19 +34,20 @@ export interface Headcount {
 export const headcount = (situation: Situation, replacements: Replacements): Headcount => {
   const present = staying(situation);
   const replaced = new Map<InstanceId, Replacement>();
-  let beyond = refusedStandIns(situation);
+  let beyond = 0;
   for (const { member } of replacements.size === 0 ? [] : present) {
     const replacement = replacements.get(member.id);
     if (replacement?.room !== undefined) replaced.set(member.id, replacement);
     if (replacement?.room === 'beyond') beyond += 1;
   }
   const filled = present.length + onOrder(situation);
-  const ceiling = situation.budget.ceiling + beyond;
+  const ceiling = situation.budget.ceiling + beyond + refusedStandIns(situation);
   const leaving = inBucket(situation, 'leaving').filter((entry) => !isDisplaced(situation, entry)).length;
   return {
     present: present.length,
     filled,
     replaced,
+    beyond,
     ceiling,
     room: ceiling - filled - leaving,
     drained: outOfService(situation),
@@ -66,6 +69,10 @@ export const keptMembers = ({ failingZone }: Situation): Map<InstanceId, Replace
       },
     ]),
   );
+
+/** Counts the places that no member holds, those of lasting stand-ins included. */
+export const placesWithoutMember = (situation: Situation): number =>
+  sizeOf(situation) + keptMembers(situation).size + situation.zones.leaving.size - staying(situation).length;
 
 /** The members that count towards the size in a scale-in. If a member that is being replaced counted, its stand-in would be surplus. */
 export const holders = ({ present, taken, begun, replacements }: Progress): readonly Classified[] =>

@@ -11,6 +11,7 @@ import { failingZoneOf } from '../zones/failing-zone.js';
 import { breakerState } from './breaker.js';
 import { churnOf } from './churn/churn.js';
 import { candidatesOf } from './launch/candidate.js';
+import { storedBreaker, withGrowth } from './launch/growth.js';
 import { openPools } from './launch/holds.js';
 import { recordBoots } from './launch/record-boots.js';
 import { triedImagesAfter } from './launch/untried-images.js';
@@ -49,7 +50,8 @@ export const situationOf = (
   const cap = takesOver ? { cap: untried ? 1 : Number.POSITIVE_INFINITY } : {};
   const allocation = effectiveAllocation(spec, group, advanced?.rollout, members);
   const roll = advanced && rollOf({ ...advanced, ...cap }, group, facts, fallback, revision);
-  const breaker = breakerState(group.breaker, elsewhere, spec, now, group.breakerOverrideUntil);
+  const before = storedBreaker(group);
+  const breaker = breakerState(before, elsewhere, spec, now, group.breakerOverrideUntil);
   const { backoff, fallbackBackoff } = failed;
   const situation: Situation = {
     group: {
@@ -91,7 +93,7 @@ export const situationOf = (
     warm: given.warm,
   };
   const churn = churnOf(situation);
-  return churn === undefined ? situation : { ...situation, churn };
+  return withGrowth(churn === undefined ? situation : { ...situation, churn }, before);
 };
 
 /** A held rollout launches no more of its target revision, unless there is no steady revision or the group has converged on the target. */

@@ -8,6 +8,7 @@ import { onOrder, type PartialPlan, type Situation, sizeOf } from '../situation.
 import { interruptionNote } from '../spot/interruptions.js';
 import { placeOf } from './candidate.js';
 import { type PoolChooser, poolChooser } from './choose-pools.js';
+import { growthToLaunch } from './growth.js';
 import { unproved, whyMissing } from './last-ended.js';
 import {
   LAUNCH_CAUSES,
@@ -61,16 +62,21 @@ const total = (all: readonly { readonly count: number }[]): number =>
   all.reduce((sum, { count }) => sum + count, 0);
 
 /** The instances that each cause lacks. Those that run beyond the size already count for the first causes. */
-const demandsOf = (situation: Situation, { filled, replaced, ceiling }: Headcount): readonly Demand[] => {
+const demandsOf = (
+  situation: Situation,
+  { filled, replaced, beyond, ceiling }: Headcount,
+): readonly Demand[] => {
   const places = new Map<LaunchPurpose, number>([['refill', sizeOf(situation)]]);
   for (const replacement of replaced.values()) {
     const purpose = purposeOf(replacement);
     places.set(purpose, (places.get(purpose) ?? 0) + 1);
   }
+  const growth = Math.min(growthToLaunch(situation), Math.max(0, sizeOf(situation) + beyond - filled));
   let wanted = 0;
-  let covered = filled;
+  let covered = filled + growth;
   return PURPOSES.flatMap((purpose) => {
     const row: LaunchRow = LAUNCH_CAUSES[purpose];
+    if (purpose === 'growth') return growth > 0 ? { purpose, row, count: growth } : [];
     // A member for which `MaxSurge` has no place waits for the budget, and not for a launch.
     wanted = Math.min(ceiling, wanted + (places.get(purpose) ?? 0));
     const count = Math.max(0, wanted - covered);
@@ -102,7 +108,7 @@ const withoutUnproved = (
 ): readonly Demand[] => {
   let doubtful = situation.breaker.holding ? unproved(situation).length : 0;
   return demands.map((demand) => {
-    const dropped = Math.min(demand.count, doubtful);
+    const dropped = demand.purpose === 'growth' ? 0 : Math.min(demand.count, doubtful);
     if (dropped > 0) waits.push(launchWait(dropped, breakerPace(situation)));
     doubtful -= dropped;
     return { ...demand, count: demand.count - dropped };

@@ -21,6 +21,7 @@ export interface LaunchRow {
 }
 
 export const LAUNCH_CAUSES = {
+  growth: { steady: 'always', room: 'drained', pace: 'at-once' },
   refill: { steady: 'always', room: 'drained', pace: 'usual' },
   'zone-failure': { steady: 'always', room: 'beyond', pace: 'usual' },
   evacuation: { steady: 'always', room: 'beyond', pace: 'usual' },

@@ -9,6 +9,7 @@ import type { Replacements } from '../replacements.js';
 import { hasDeclaredPlace, launchOrders, type PartialPlan, type Situation, staying } from '../situation.js';
 import { placeOf } from './candidate.js';
 import { poolChooser } from './choose-pools.js';
+import { growthToLaunch } from './growth.js';
 import { countOf, heldByCluster, withDataFirst } from './held-by-cluster.js';
 import { lastEndedBySlot, lastEndedNote, unproved } from './last-ended.js';
 import { launchCattle } from './launch-cattle.js';
@@ -117,14 +118,25 @@ const admitPets = (situation: Situation, empty: readonly LogicalId[], waits: Wai
   ];
   const shared = launchSources(situation, slots.length);
   const sources = new Map<LogicalId, LaunchSource>();
+  const added = addedPlaces(situation, slots);
   for (const source of shared.sources) {
-    const share = slots.splice(0, source.count);
+    const all = slots.splice(0, source.count);
+    for (const slot of all) if (added.has(slot)) sources.set(slot, source);
+    const share = notIn(all, added);
     const limit = limitOf(situation, source.revision, { all: sources.size, own: 0 });
     for (const slot of only(withinLimit(situation, source.revision, limit, share), share, limit.blocker))
       sources.set(slot, source);
   }
   waits.push(...shared.waits);
   return sources;
+};
+
+/** The new places that pass the open breaker as growth. A quorum keeps its pace, since each new member raises its majority. */
+const addedPlaces = (situation: Situation, empty: readonly LogicalId[]): ReadonlySet<LogicalId> => {
+  const growth = growthToLaunch(situation);
+  if (growth === 0 || situation.revision.quorum !== undefined) return new Set();
+  const used = lastEndedBySlot(situation.members);
+  return new Set(empty.filter((slot) => !used.has(slot)).slice(0, growth));
 };
 
 /** The places of pets that are being terminated. */

@@ -4,12 +4,10 @@ import type { Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
 import { isHeld, isRolling } from '../../rollout.js';
 import { deferred } from '../../wait.js';
+import { LAUNCH_SKEW_MS } from '../breaker.js';
 import { vacatedPlaces } from '../headcount.js';
 import { onOrder, type Situation } from '../situation.js';
 import type { Pace, Progress } from './removal.js';
-
-/** EC2's launch times are in whole seconds, and by another clock. */
-const SKEW_MS = 10_000;
 
 /** When the members became outdated: the time of the last commit that asked for their replacement. */
 const outdatedAt = ({ group }: Situation): Instant | undefined =>
@@ -37,14 +35,16 @@ export const isFailedCanary = ({ member, proving }: Classified): boolean =>
 export const paceUnderBreaker = (situation: Situation, progress: Progress): Pace | undefined => {
   const { holding, breaker, pace, closesAt } = situation.breaker;
   if (!holding) return undefined;
-  const since = (outdatedAt(situation) ?? situation.roll?.rollout.startedAt ?? 0) - SKEW_MS;
+  const since = (outdatedAt(situation) ?? situation.roll?.rollout.startedAt ?? 0) - LAUNCH_SKEW_MS;
   const isNew = ({ outdated, adoptedAsIs, proving, member }: Classified) =>
     !outdated && !adoptedAsIs && (proving || member.launchedAt >= since);
   const works = ({ bucket, finished }: Classified) => bucket === 'healthy' || finished;
   const working = situation.members.filter((entry) => isNew(entry) && works(entry));
   const others = progress.present.filter((entry) => isNew(entry) && !works(entry));
   // The time of a health check says nothing about the boot: a canary can be verified long after it.
-  const isProved = working.some(({ member }) => member.launchedAt >= (breaker.openSince ?? 0) - SKEW_MS);
+  const isProved = working.some(
+    ({ member }) => member.launchedAt >= (breaker.openSince ?? 0) - LAUNCH_SKEW_MS,
+  );
   const atOnce = isProved ? Math.max(2 * working.length, pace) : 1;
   const isFailing = others.some(({ bucket }) => bucket === 'unhealthy' || bucket === 'unknown');
   return {
