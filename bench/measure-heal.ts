@@ -2,6 +2,7 @@ import { countCalls, unitsText } from './count-calls.js';
 import { cattle } from './documents.js';
 import type { Figure, Measurement } from './figure.js';
 import { measureOutages } from './measure-outages.js';
+import { measureOverload } from './measure-overload.js';
 import { measureSharedFailures } from './measure-shared-failures.js';
 import { type Plane, startPlane } from './plane.js';
 
@@ -37,7 +38,12 @@ export const measureHeal: Measurement = {
     const figures: Figure[] = [];
     for (const one of CASES) figures.push(...(await measure(one)));
     return {
-      figures: [...figures, ...(await measureOutages()), ...(await measureSharedFailures())],
+      figures: [
+        ...figures,
+        ...(await measureOutages()),
+        ...(await measureSharedFailures()),
+        await measureOverload(),
+      ],
       notes: [],
     };
   },
