@@ -66,7 +66,7 @@ async function checkGroups(world: World, plane: Plane, exceptions: Exceptions): 
       checkCeiling(
         id,
         entries.filter((entry) => !taken.has(entry.id)),
-        await withZoneStandIns(world, plane, group, await ceilings(plane, id)),
+        await withKeptMembers(world, plane, group, await ceilings(plane, id)),
         await drainsOf(world, plane, group),
       );
     }
@@ -134,15 +134,17 @@ async function ceilings(plane: Plane, id: string): Promise<readonly Declared[]> 
   return declared.map((it, index) => (precedesGap(index) ? { ...it, ceiling: largest } : it));
 }
 
-/** A group that has ordered stand-ins for a failing zone may have one more instance for each member that failed there. */
-const withZoneStandIns = async (
+/** A group that has ordered stand-ins for a failing zone, or for halted or unreached members, may have one more instance for each. */
+const withKeptMembers = async (
   world: World,
   plane: Plane,
   { id }: GroupRecord,
   declared: readonly Declared[],
 ): Promise<readonly Declared[]> => {
   const events = await plane.store.events(id, { limit: 1000, now: world.now() });
-  const counts = events.map(({ reason }) => Number(/; (\d+) failing in /.exec(reason)?.[1] ?? 0));
+  const counts = events.map(({ reason }) =>
+    Number(/; (\d+) (?:failing in|never answered in|stopped by a shutdown) /.exec(reason)?.[1] ?? 0),
+  );
   return declared.map((it) => ({
     ...it,
     ceiling: it.ceiling + Math.min(it.ceiling, Math.max(0, ...counts)),

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { CurrentMembers } from '../../core/cluster/current-members.js';
 import type { Unread } from '../../core/group/check-log.js';
 import { type HealthReport, type InstanceRecord, isUp } from '../../core/member/instance.js';
-import { hasOnlyFailedChecks, wasLastHealthy } from '../../core/member/standing.js';
+import { hasOnlyFailedChecks, hasOnlyMissedChecks, wasLastHealthy } from '../../core/member/standing.js';
 import { withUnstartedCheck } from '../../core/member/unstarted-checks.js';
 import type { Pins, Revision } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorContext, FlavorMember, Probe, ProbeAnswer } from '../../ports/flavor.js';
@@ -156,11 +156,13 @@ const isForNodes = (probe: Probe): boolean =>
 
 /** A member as the flavor of this revision sees it. */
 export const asMemberOf =
-  ({ spec }: Pick<Revision, 'spec'>) =>
+  ({ spec }: Pick<Revision, 'spec'>, now?: Instant) =>
   (record: InstanceRecord): FlavorMember => ({
     id: record.id,
     ...(record.configHash === spec.configHash ? {} : { outdated: true }),
-    ...(hasOnlyFailedChecks(record) ? { failedOwnCheck: true } : {}),
+    ...(hasOnlyFailedChecks(record) || (now !== undefined && hasOnlyMissedChecks(record, now))
+      ? { failedOwnCheck: true }
+      : {}),
     ...(wasLastHealthy(record) ? {} : { wasNotHealthy: true }),
     ...(record.everHealthy ? { isEstablished: true } : {}),
     ...(record.unstarted === undefined ? {} : { unstarted: record.unstarted }),

@@ -79,7 +79,7 @@ export const askMembers = async (
   const mayLead = revision.quorum?.leader !== undefined && witnesses.length > 0;
   if (flavor === undefined || (running.length === 0 && !mayLead))
     return { reports: new Map(), impaired: [], certificates: NO_NEWS };
-  const asked = [...running, ...witnesses].map(asMemberOf(revision));
+  const asked = [...running, ...witnesses].map(asMemberOf(revision, now));
   const {
     reports: told,
     cluster,

@@ -167,6 +167,8 @@ export interface HealthChecks {
   readonly healthySince?: Instant;
   /** The time of the last check that was not healthy. */
   readonly notHealthyAt?: Instant;
+  /** The last check ran, and the node gave no answer. */
+  readonly unreached?: true;
 }
 
 /**

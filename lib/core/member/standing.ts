@@ -98,6 +98,13 @@ export const awaitsLargerVolume = ({ diskFault, state, reported }: InstanceRecor
 export const hasOnlyFailedChecks = ({ everHealthy, checks }: InstanceRecord): boolean =>
   !everHealthy && checks?.healthy === 0 && checks.notHealthyAt !== undefined;
 
+/** The member has never been healthy, and ten minutes after its launch its node still gives no answer. */
+export const hasOnlyMissedChecks = (
+  { everHealthy, unreached, checks, launchedAt }: InstanceRecord,
+  now: Instant,
+): boolean =>
+  !everHealthy && (unreached ?? checks?.unreached) === true && reached(now, launchedAt + UNKNOWN_GRACE_MS);
+
 /** The last health check, of a pass or of the member's rollout, found it healthy. */
 export const wasLastHealthy = ({ health, checks }: InstanceRecord): boolean =>
   health === 'healthy' || (checks?.healthy ?? 0) > 0;

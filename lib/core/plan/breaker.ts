@@ -2,7 +2,7 @@ import type { Instant } from '../base/ids.js';
 import { instantOf, type Now, reached } from '../base/plan-clock.js';
 import type { Breaker } from '../group/group-record.js';
 import type { Classified } from '../member/classify.js';
-import { stopCause } from '../member/instance.js';
+import { isOff, stopCause } from '../member/instance.js';
 import { resolveAmount } from '../spec/amount.js';
 import { declaredSize, type GroupSpec } from '../spec/group-spec.js';
 
@@ -53,11 +53,27 @@ export const breakerState = (
   const reason = `${failed} unhealthy, or gone within 10 minutes, more than ${threshold} in a group of ${size}`;
   const growing = size < desired ? `; the size of ${desired} counts once its new instances are healthy` : '';
   return {
-    breaker: { openSince: before.openSince ?? instantOf(now), reason: `${reason}${growing}`, ...proved },
+    breaker: {
+      openSince: before.openSince ?? instantOf(now),
+      reason: `${reason}${haltedNote(members)}${growing}`,
+      ...proved,
+    },
     holding: reached(now, overrideUntil ?? 0),
     pace,
     closesAt,
   };
+};
+
+/** The member has shut itself down, and EC2 confirms the stop. A runner that has finished has not failed. */
+export const isHalted = ({ member, bucket, finished }: Classified): boolean =>
+  bucket === 'unhealthy' && isOff(member.state) && stopCause(member) === 'self' && !finished;
+
+const haltedNote = (members: readonly Classified[]): string => {
+  const [first, ...more] = members.filter(isHalted);
+  if (first === undefined) return '';
+  return more.length === 0
+    ? `; ${first.member.id} shut itself down and is stopped`
+    : `; ${first.member.id} and ${more.length} more shut themselves down and are stopped`;
 };
 
 /**

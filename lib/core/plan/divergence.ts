@@ -4,6 +4,7 @@ import type { Counts } from '../plan.js';
 import { isHeld, isRolling } from '../rollout.js';
 import { declaredSize } from '../spec/group-spec.js';
 import type { MemberCounts } from '../state/member-counts.js';
+import { keptMembers } from './kept-members.js';
 import { duplicatesIn } from './launch/never-listed.js';
 import { hasDeclaredPlace, inBucket, launchOrders, type Situation, sizeOf, staying } from './situation.js';
 import { isExchanging } from './spot/spot-exchange.js';
@@ -33,7 +34,7 @@ export const countsOf = (situation: Situation, { instances, healthy, upToDate }:
             placesOf(situation, placed) -
             (rolling ? ceiling - size : 0) -
             situation.zones.leaving.size -
-            (situation.failingZone?.uncounted.size ?? 0),
+            keptMembers(situation).size,
         ),
     outdated: explained ? 0 : placed.filter((entry) => entry.outdated && !isUnwell(entry)).length,
   };

@@ -4,6 +4,7 @@ import type { InstanceId } from '../base/ids.js';
 import type { Classified } from '../member/classify.js';
 import { hasReturned, isAside, isInterrupted } from '../member/standing.js';
 import { declaredSize } from '../spec/group-spec.js';
+import { keptMembers } from './kept-members.js';
 import type { Progress } from './remove/removal.js';
 import { isBootingForRollout } from './remove/removal-order.js';
 import type { Replacement, Replacements } from './replacements.js';
@@ -53,22 +54,6 @@ export const headcount = (situation: Situation, replacements: Replacements): Hea
     drained: outOfService(situation),
   };
 };
-
-/** The members of a failing zone. Repair still decides whether they are terminated. */
-export const keptMembers = ({ failingZone }: Situation): Map<InstanceId, Replacement> =>
-  new Map(
-    [...(failingZone?.uncounted ?? [])].map((id) => [
-      id,
-      {
-        cause: 'zone-failure',
-        kept: true,
-        ...(failingZone?.replaced.has(id) && {
-          room: 'beyond',
-          note: `failing in ${failingZone.stored.zone}`,
-        }),
-      },
-    ]),
-  );
 
 /** Counts the places that no member holds, those of lasting stand-ins included. */
 export const placesWithoutMember = (situation: Situation): number =>
@@ -125,11 +110,17 @@ export const provedStandIns = (situation: Situation, { taken }: Progress): numbe
   sizeOf(situation);
 
 /** The places that are empty after this plan's removals so far. A pet that is set aside keeps its place. */
-export const vacatedPlaces = (situation: Situation, { present, taken }: Progress): number =>
-  sizeOf(situation) -
-  present.filter((entry) => !taken.has(entry)).length -
-  situation.zones.leaving.size -
-  (situation.spec.allocation.kind === 'size' ? 0 : situation.members.filter(isAside).length);
+export const vacatedPlaces = (situation: Situation, { present, taken, replacements }: Progress): number => {
+  const left = present.filter((entry) => !taken.has(entry));
+  const aside = situation.spec.allocation.kind === 'size' ? 0 : situation.members.filter(isAside).length;
+  const empty = sizeOf(situation) - left.length - situation.zones.leaving.size - aside;
+  if (empty >= 0) return empty;
+  // The stand-in of a halted or unreached member frees no other member's place.
+  const idle = left.filter(({ member }) =>
+    ['halted', 'unreached'].includes(replacements.get(member.id)?.cause ?? ''),
+  );
+  return Math.min(0, empty + idle.length);
+};
 
 /**
  * Cattle that EC2 refuses to terminate are drained already, so they get stand-ins beyond the ceiling. The limit keeps a group in which

@@ -5,6 +5,7 @@ import { hasDoneJob } from '../member/standing.js';
 import { isRolling } from '../rollout.js';
 import type { Problem } from '../state/problem.js';
 import { standingPets } from './divergence.js';
+import { subnetNote } from './launch/unreached.js';
 import { type Situation, sizeOf } from './situation.js';
 
 /** Since when the group has had no healthy member. Launches do not restart this clock; a runner's finished job does. */
@@ -31,6 +32,6 @@ export const noVerdict = (situation: Situation): Problem | undefined => {
   if (first === undefined) return undefined;
   const { id, checks } = first.member;
   const more = others.length === 0 ? '' : `; ${others.length} more like it`;
-  const why = `${id} has no verdict after HealthTimeout, so the rollout waits: ${checks?.reason}${more}`;
+  const why = `${id} has no verdict after HealthTimeout, so the rollout waits: ${checks?.reason}${subnetNote(situation, first)}${more}`;
   return { name: 'health unknown', why, instance: id };
 };

@@ -1,9 +1,9 @@
 import type { InstanceId } from '../base/ids.js';
 import type { RemovalCause, StandIn } from '../wait.js';
 
-/** The reason that a member has a stand-in, or is to get one (docs/internals/protocol/replacement.md#why-a-member-is-replaced). */
+/** The reason that a member has a stand-in, or is to get one (docs/internals/protocol/replacement.md#why-an-instance-is-launched). */
 export interface Replacement {
-  readonly cause: RemovalCause | 'zone-failure';
+  readonly cause: RemovalCause | 'zone-failure' | 'halted' | 'unreached';
   /** Absent while the member keeps its stand-in, but gets no new one. */
   readonly room?: StandIn | undefined;
   /** The member stays beside its stand-in, and neither is surplus. */

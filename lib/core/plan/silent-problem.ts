@@ -2,6 +2,7 @@ import { runsOn } from '../cluster/cluster.js';
 import type { Classified } from '../member/classify.js';
 import type { Cause } from '../state/cause.js';
 import type { Problem } from '../state/problem.js';
+import { subnetNote } from './launch/unreached.js';
 import { floorOfSilent, isSilent, lacksMajority, whyNoSuccessor } from './remove/silent-members.js';
 import type { Situation } from './situation.js';
 
@@ -17,7 +18,7 @@ export const healthUnknown = (situation: Situation): Problem | undefined => {
   const ofAgent = member.unstarted && { agent: member.id };
   const problem = (why: string, offers?: Cause['offers']): Problem => ({
     name: 'health unknown',
-    why: `${member.id} cannot be checked, ${why}: ${member.healthReason}${more}`,
+    why: `${member.id} cannot be checked, ${why}: ${member.healthReason}${subnetNote(situation, entry)}${more}`,
     instance: member.id,
     ...((offers ?? ofAgent) && { cause: { kind: 'health-unknown', ...(offers && { offers }), ...ofAgent } }),
   });

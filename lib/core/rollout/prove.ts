@@ -20,7 +20,7 @@ export const CHECK_INTERVAL_MS = 10_000;
  */
 export const afterCheck = (
   before: HealthChecks | undefined,
-  { health, reason, unanswered }: HealthReport,
+  { health, reason, unanswered, unreached }: HealthReport,
   now: Instant,
 ): HealthChecks => {
   const isStreak = before !== undefined && before.healthy > 0 && now - before.at <= HEALTH_VALID_MS;
@@ -33,6 +33,7 @@ export const afterCheck = (
         health,
         reason,
         healthy: 0,
+        ...(unreached && { unreached }),
         ...(notHealthyAt === undefined ? {} : { notHealthyAt }),
       }
     );

@@ -79,6 +79,7 @@ describe('the breaker', () => {
     expect(result.breaker).toEqual({
       openSince: NOON - MINUTE,
       reason: '3 unhealthy, or gone within 10 minutes, more than 2 in a group of 10',
+      size: 10,
     });
     expect(result.reasons.join('\n')).toContain('breaker open: 3 unhealthy');
   });

@@ -29,6 +29,7 @@ import {
   terminated,
   unhealthy,
   V1,
+  V2,
   whys,
   ZONES,
 } from '../../support/planner-samples.js';
@@ -188,6 +189,17 @@ describe('the return from on-demand to Spot', () => {
     const boots = plan(declared, [...members, booting('i-4', SECOND, { spot: true })], { spotFull });
     expect([boots.actions, boots.divergence]).toEqual([[], 0]);
     expect(destroyed(plan(declared, [...members, spotOf('i-4')], { spotFull }))).toEqual(['i-2']);
+  });
+
+  it('terminates the exchanged member before an outdated one, also when its window has closed', () => {
+    const mixed = [
+      ...members.slice(0, 2),
+      spotOf('i-3', { configHash: V2 }),
+      spotOf('i-4', { launchedAt: NOON }),
+    ];
+    const opportunistic = { ...declared, updating: { strategy: 'opportunistic' } } as const;
+    for (const open of [true, false])
+      expect(destroyed(plan(opportunistic, mixed, {}, { window: { open } }))).toEqual(['i-2']);
   });
 
   it('moves no pet', () => {

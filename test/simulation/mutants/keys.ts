@@ -3,7 +3,7 @@ import type { Mutant } from './index.js';
 export const KEYS_MUTANTS: readonly Mutant[] = [
   {
     name: 'launch no stand-ins for a failing zone',
-    file: 'lib/core/plan/headcount.ts',
+    file: 'lib/core/plan/kept-members.ts',
     find: 'failingZone?.replaced.has(id)',
     replace: 'false',
     rule: 'outage',

@@ -1,6 +1,7 @@
 import type { Action } from '../../plan.js';
 import { rolloutFacts } from '../../rollout/rollout-facts.js';
 import { isHeld } from '../../rollout.js';
+import type { Pool } from '../../spec/group-spec.js';
 import { deferred, launchWait, quiet, type Wait } from '../../wait.js';
 import { type Headcount, headcount } from '../headcount.js';
 import type { Replacements } from '../replacements.js';
@@ -20,6 +21,7 @@ import {
 import { breakerPace, limitOf } from './launch-limit.js';
 import { whyNotPlaced } from './launch-problems.js';
 import { type LaunchSource, launchSources, noMoreDeclared } from './launch-revision.js';
+import { isUnreached, silentSubnets, subnetsForStandIns } from './unreached.js';
 
 /** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
 const MAX_PER_ORDER = 100;
@@ -160,7 +162,9 @@ const atPace = (situation: Situation, sourced: readonly Sourced[], waits: Wait[]
 const batchesOf = (admitted: readonly Sourced[]): readonly Sourced[] => {
   const batches: Sourced[] = [];
   for (const one of admitted) {
-    const at = batches.findIndex(({ revision }) => revision === one.revision);
+    const at = batches.findIndex(
+      ({ revision, row }) => revision === one.revision && row.subnets === one.row.subnets,
+    );
     const known = batches[at];
     if (known === undefined) batches.push(one);
     else batches[at] = { ...known, count: known.count + one.count };
@@ -187,14 +191,35 @@ const launchNote = (situation: Situation, replacements: Replacements): string =>
   return `; ${noted.filter(({ cause }) => cause === first.cause).length} ${first.note}`;
 };
 
+const poolsOf = (
+  situation: Situation,
+  { revision: { pools }, row }: Sourced,
+): Readonly<Record<'preferred' | 'allowed', readonly Pool[]>> => {
+  if (row.subnets === 'answering') {
+    const answering = situation.members.filter(isUnreached).map(subnetsForStandIns(situation));
+    const allowed = pools.filter(({ subnet = '' }) => answering.some((subnets) => subnets.has(subnet)));
+    return { preferred: allowed, allowed };
+  }
+  const silent = row.subnets === 'all' ? undefined : silentSubnets(situation);
+  return {
+    preferred: silent?.size ? pools.filter(({ subnet }) => !silent.has(subnet)) : pools,
+    allowed: pools,
+  };
+};
+
 const launchFrom = (
   situation: Situation,
-  source: LaunchSource,
+  source: Sourced,
   why: string,
   chooser: PoolChooser,
 ): PartialPlan => {
-  const chosen = chooser.choose(source.revision, source.count);
-  const missing = source.count - chosen.reduce((sum, { count }) => sum + count, 0);
+  const { preferred, allowed } = poolsOf(situation, source);
+  const first = chooser.choose(source.revision, source.count, preferred);
+  const chosen =
+    first.length > 0 || preferred === allowed
+      ? first
+      : chooser.choose(source.revision, source.count, allowed);
+  const missing = source.count - total(chosen);
   const steady = source.steady ? { steady: source.steady } : {};
   const actions = chosen.flatMap(({ pool, count: share, note, spotFull }) =>
     chunks(share, source.revision.pins.capabilities === undefined ? MAX_PER_ORDER : 1).map(
@@ -210,7 +235,7 @@ const launchFrom = (
   );
   return {
     actions,
-    waits: missing > 0 ? [launchWait(missing, whyNotPlaced(situation, source.revision))] : [],
+    waits: missing > 0 ? [launchWait(missing, whyNotPlaced(situation, source.revision, allowed))] : [],
   };
 };
 

@@ -18,17 +18,24 @@ export interface LaunchRow {
    */
   readonly room: 'surge' | 'drained' | 'beyond';
   readonly pace: LaunchPace;
+  /**
+   * `answering`: only those where the member's config answers. `all`: a silent subnet is as good as any, since avoiding it could change
+   * the market. By default it is the last resort.
+   */
+  readonly subnets?: 'answering' | 'all';
 }
 
 export const LAUNCH_CAUSES = {
   growth: { steady: 'always', room: 'drained', pace: 'at-once' },
   refill: { steady: 'always', room: 'drained', pace: 'usual' },
+  halted: { steady: 'always', room: 'beyond', pace: 'tenth' },
+  unreached: { steady: 'always', room: 'beyond', pace: 'usual', subnets: 'answering' },
   'zone-failure': { steady: 'always', room: 'beyond', pace: 'usual' },
   evacuation: { steady: 'always', room: 'beyond', pace: 'usual' },
   'named-silent': { steady: 'always', room: 'beyond', pace: 'usual' },
   'launch-first': { steady: 'waiting', room: 'drained', pace: 'usual' },
   surge: { steady: 'held', room: 'surge', pace: 'usual' },
-  'spot-exchange': { steady: 'held', room: 'beyond', pace: 'usual' },
+  'spot-exchange': { steady: 'held', room: 'beyond', pace: 'usual', subnets: 'all' },
 } as const satisfies Record<string, LaunchRow>;
 
 export type LaunchPurpose = keyof typeof LAUNCH_CAUSES;

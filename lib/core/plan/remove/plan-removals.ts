@@ -1,7 +1,7 @@
 import type { Classified } from '../../member/classify.js';
 import type { Action } from '../../plan.js';
 import { type Blocker, hasBegun, type RemovalCause, type Wait, type WaitReason, wait } from '../../wait.js';
-import { keptMembers } from '../headcount.js';
+import { keptMembers } from '../kept-members.js';
 import { quorumKeeper } from '../quorum.js';
 import { addReplacement, type Replacements } from '../replacements.js';
 import { type PartialPlan, type Situation, staying } from '../situation.js';

@@ -1,0 +1,62 @@
+/** A member is *unreached* when its health checks run and it has never answered one, as in a subnet without a route to Systems Manager. */
+
+import type { Classified } from '../../member/classify.js';
+import { hasOnlyMissedChecks, isStaying } from '../../member/standing.js';
+import type { Situation } from '../situation.js';
+
+/** The member's boot is overdue, and its checks have got no answer or could not run. */
+export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: Classified): boolean => {
+  if (member.everHealthy) return false;
+  if (proving) return noVerdict === true;
+  if (bucket === 'unknown') return Boolean(member.unreached ?? member.unasked ?? member.checks);
+  // Its rollout has ended, and `Repair.Grace` is longer than `HealthTimeout`.
+  return bucket === 'booting' && member.checks?.unreached === true && member.unanswered === true;
+};
+
+/** The last check ran, and the node gave no answer. A denied or throttled check is no such evidence. */
+const lastCheckMissed = ({ member, proving }: Classified): boolean =>
+  (proving ? member.checks?.unreached : member.unreached) === true;
+
+export const isUnreached = (entry: Classified): boolean =>
+  hasNeverAnswered(entry) && (entry.pastGrace || entry.proving) && lastCheckMissed(entry);
+
+const configOf = ({ member, outdated }: Classified): string => `${member.configHash} ${outdated}`;
+
+/** Gives, for a member, the declared subnets in which its config answers and no member is unreached. */
+export const subnetsForStandIns = ({
+  members,
+  revision,
+  zones,
+}: Situation): ((entry: Classified) => ReadonlySet<string>) => {
+  const suspect = new Set(members.filter(isUnreached).map(({ member }) => member.subnet));
+  const usable = new Set(revision.pools.flatMap(({ subnet }) => (suspect.has(subnet) ? [] : subnet)));
+  const byConfig = new Map<string, Set<string>>();
+  for (const entry of members) {
+    const { subnet, zone = '' } = entry.member;
+    if (entry.bucket === 'healthy' && subnet !== undefined && usable.has(subnet) && !zones.closed.has(zone))
+      byConfig.set(configOf(entry), (byConfig.get(configOf(entry)) ?? new Set()).add(subnet));
+  }
+  return (entry) => byConfig.get(configOf(entry)) ?? new Set();
+};
+
+/** The member was unreached when it was terminated. Its record expires after two hours. */
+const wasUnreached = (entry: Classified, { now }: Situation): boolean =>
+  !isStaying(entry) && hasOnlyMissedChecks(entry.member, entry.member.goneAt ?? now.instant);
+
+/** The subnets that are the last resort for a launch: a member there is or was unreached, and members are healthy only elsewhere. */
+export const silentSubnets = (situation: Situation): ReadonlySet<string | undefined> => {
+  const { members } = situation;
+  const silent = members.filter((entry) => isUnreached(entry) || wasUnreached(entry, situation));
+  const healthy = silent.length === 0 ? [] : members.filter(({ bucket }) => bucket === 'healthy');
+  const subnets = new Set(healthy.length === 0 ? [] : silent.map(({ member }) => member.subnet));
+  for (const { member } of healthy) subnets.delete(member.subnet);
+  return subnets;
+};
+
+/** Names the subnet of an unreached member, for the status. */
+export const subnetNote = (situation: Situation, entry: Classified): string => {
+  const { subnet } = entry.member;
+  if (subnet === undefined || !isUnreached(entry)) return '';
+  const others = [...subnetsForStandIns(situation)(entry)].sort().slice(0, 3);
+  return `; it has never answered in ${subnet}${others.length === 0 ? '' : `, while its config answers in ${others.join(', ')}`}`;
+};
