@@ -1,9 +1,11 @@
 /** Builds the console's page: one script, one style sheet, and the shell. Nothing is loaded from elsewhere. */
+
 import { copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { writeNotices } from './write-notices.js';
 
 const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const PAGE = join(ROOT, 'lib', 'console', 'page');
@@ -18,13 +20,13 @@ export interface BuiltPage {
 }
 
 /**
- * Writes `index.html`, `main.js` and `main.css` into the folder, which it empties first.
+ * Writes `index.html`, `main.js`, `main.css` and the licence notices into the folder, which it empties first.
  * @throws when the page is larger than its limit.
  */
 export async function buildPage(into: string = join(ROOT, 'dist', 'console')): Promise<BuiltPage> {
   rmSync(into, { recursive: true, force: true });
   mkdirSync(into, { recursive: true });
-  await build({
+  const { metafile } = await build({
     absWorkingDir: ROOT,
     entryPoints: { main: join(PAGE, 'main.tsx') },
     outdir: into,
@@ -33,6 +35,7 @@ export async function buildPage(into: string = join(ROOT, 'dist', 'console')): P
     platform: 'browser',
     // The oldest that know `light-dark()`, which says every colour once.
     target: ['chrome123', 'firefox120', 'safari17.5'],
+    metafile: true,
     jsx: 'automatic',
     jsxImportSource: 'preact',
     minify: true,
@@ -49,6 +52,7 @@ export async function buildPage(into: string = join(ROOT, 'dist', 'console')): P
     legalComments: 'none',
     logLevel: 'warning',
   });
+  writeNotices(into, Object.values(metafile.outputs));
   copyFileSync(join(PAGE, 'index.html'), join(into, 'index.html'));
   const scriptBytes = gzippedBytes(join(into, 'main.js'));
   const styleBytes = gzippedBytes(join(into, 'main.css'));

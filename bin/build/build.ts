@@ -1,4 +1,5 @@
 /** Builds `dist`: the lambdas, the template, the CLI, the console's page, the library and its declarations. `npm run build`; also before every synth. */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -12,6 +13,7 @@ import { buildTemplate } from './build-template.js';
 import { builtDocuments } from './built-documents.js';
 import { bundleLambdas } from './bundle-lambdas.js';
 import { UNUSED_CLIENTS } from './omit-clients.js';
+import { writeNotices } from './write-notices.js';
 
 const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const DIST = join(ROOT, 'dist');
@@ -69,6 +71,7 @@ async function buildPackage(): Promise<readonly Bundle[]> {
       const outdir = join(DIST, dirname(name));
       rmSync(outdir, { recursive: true, force: true });
       const built = await buildEntry(source, outdir);
+      writeNotices(outdir, Object.values(built.metafile?.outputs ?? {}));
       return { name, bytes: sizeOf(built.metafile?.outputs) };
     }),
   );

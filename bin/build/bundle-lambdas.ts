@@ -1,4 +1,4 @@
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { COMMON, REQUIRE } from './build-entry.js';
 import { deferSchemas } from './defer-schemas.js';
@@ -6,6 +6,7 @@ import { inlineBootScripts } from './inline-shell.js';
 import { lambdaCredentials } from './lambda-credentials.js';
 import { omitClients } from './omit-clients.js';
 import { slimBundle } from './slim-bundle.js';
+import { writeNotices } from './write-notices.js';
 
 export interface LambdaSource {
   readonly name: string;
@@ -37,18 +38,19 @@ export async function bundleLambdas(lambdas: readonly LambdaSource[], into: stri
     ]),
   );
   // In one build the SDK is parsed once, which is most of the work.
-  await build({
+  const { metafile } = await build({
     ...COMMON,
     entryPoints: Object.fromEntries(lambdas.map(({ name }) => [`${name}/index`, name])),
     outdir: into,
     outExtension: { '.js': '.mjs' },
-    metafile: false,
     banner: { js: REQUIRE },
     minify: true,
     mainFields: ['module', 'main'],
     legalComments: 'none',
     plugins: [entries(prepared), lambdaCredentials, slimBundle],
   });
+  for (const [file, output] of Object.entries(metafile?.outputs ?? {}))
+    writeNotices(join(into, basename(dirname(file))), [output]);
 }
 
 const entries = (code: ReadonlyMap<string, string>): Plugin => ({

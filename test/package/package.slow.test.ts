@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_LAMBDA_BYTES } from '../../bin/build/build.js';
+import { NOTICES_FILE } from '../../bin/build/write-notices.js';
 import { FUNCTIONS } from '../../lib/core/deployment.js';
 import { STACK_LAMBDAS } from '../../lib/infra/bundles.js';
 import { pack, ROOT } from './pack.js';
@@ -76,6 +77,20 @@ describe('the package', () => {
         'package.json',
       ]),
     );
+  });
+
+  it.each([
+    ['lambdas/reconcile', '@aws-sdk/client-ec2', 'Apache License'],
+    ['lambdas/group-api', 'zod', 'Colin McDonnell'],
+    ['bin', '@aws-sdk/client-lambda', 'Apache License'],
+    ['console', 'preact', 'Jason Miller'],
+  ])('has beside the bundle %s the licence of %s', (folder, name, words) => {
+    const notices = execFileSync('tar', [
+      '-xzOf',
+      tarball,
+      `package/dist/${folder}/${NOTICES_FILE}`,
+    ]).toString();
+    expect(notices.split(/^={80}$/m).find((entry) => entry.includes(`${name} `))).toContain(words);
   });
 
   it('contains no tests, sources or stray files', () => {
