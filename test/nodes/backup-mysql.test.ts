@@ -78,7 +78,8 @@ describeOnNodes('the backups of a Galera cluster', () => {
     expect(saved.match(/^version/gm)).toHaveLength(3);
     expect(saved).toMatch(/^20400000\t.*a comment.*GRANT SELECT/ms);
     for (const time of [1, 2]) {
-      await sql('10.0.1.33', "drop database t; drop database `two words`; drop user if exists app@'%'");
+      const drop = "drop database t; drop database `two words`; drop user if exists app@'%'";
+      expect(await sql('10.0.1.33', `${drop}; select 'dropped'`)).toBe('dropped');
       const { Warnings } = await restoreToEnd(world, { ID: 'db', From, Confirm: 'db' }, 200);
       expect(Warnings).toEqual([expect.stringContaining('cannot copy the history of two words.exact:')]);
       for (const address of ADDRESSES)
