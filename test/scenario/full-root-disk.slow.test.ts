@@ -81,6 +81,10 @@ describe('an instance whose agent cannot write a script', () => {
       await world.advance(1_200);
       expect(idsOf(world, ID)).toEqual(before);
       expect((await world.record(ID)).breaker.openSince).toBeDefined();
+      expect((await world.view(ID)).State?.Problems[0]).toMatchObject({
+        Name: 'breaker open',
+        Cause: expect.stringContaining(MESSAGE),
+      });
       world.faults.remove(fault);
       await world.settle(ID, 3_600);
     },

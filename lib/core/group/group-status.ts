@@ -82,6 +82,8 @@ export interface StatusReport {
   readonly waitsFor?: string;
   /** The end of the override of an open breaker. The index that lists the groups lacks the record's own field. */
   readonly overriddenUntil?: Instant;
+  /** The reason that the unhealthy members share. An open breaker shows it. */
+  readonly sharedFailure?: { readonly why: string };
   /** The actions that a freeze holds back. */
   readonly held?: { readonly why: string };
   /** Members are moving out of an evacuated zone. */

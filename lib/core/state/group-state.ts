@@ -147,7 +147,7 @@ const problemsOf = (facts: StateFacts, now: Instant): readonly Problem[] => {
       'breaker open',
       breaker.openSince !== undefined &&
         now >= (status.overriddenUntil ?? 0) &&
-        (breaker.reason ?? 'too many failures'),
+        [breaker.reason ?? 'too many failures', status.sharedFailure?.why].filter(Boolean).join('; '),
     ),
     ...notObserved(facts),
     ...planned,

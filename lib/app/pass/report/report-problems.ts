@@ -18,6 +18,7 @@ import {
   sortFindings,
 } from '../../../core/state/lasting-problems.js';
 import { type Problem, rulesOf } from '../../../core/state/problem.js';
+import { sharedFailure } from '../../../core/state/shared-failure.js';
 import { logUnread } from '../../load/read-load.js';
 import { readPoints } from '../../load/read-metrics.js';
 import { deregistrationProblem } from '../drain/refused-deregistration.js';
@@ -59,6 +60,7 @@ export const reportProblems = async (
       status.converged ? majorityInOneZone(state, now) : undefined,
     );
   const { breakerOverrideUntil: overriddenUntil = 0 } = state.group;
+  const shared = status.converged ? undefined : sharedFailure(state.records);
   const unconvergedSince = state.group.status.unconvergedSince ?? now;
   const isAtWork = !status.converged && state.group.watch !== 'free' && state.group.watch !== 'destroyed';
   return withFindings(
@@ -68,6 +70,7 @@ export const reportProblems = async (
       ...withOpenErrors(state, status),
       ...statusCauses(state, status, now),
       ...(await unlessCallFails(state, diagnoseRollout(state, status, diagnosed, now))),
+      ...(shared && { sharedFailure: shared }),
       ...(now < overriddenUntil && { overriddenUntil }),
       ...(isAtWork && { unconvergedSince }),
     },
