@@ -7,7 +7,7 @@ import type { GroupFiles } from './group-files.js';
 const MAX_LISTED = 50;
 
 /** The differences between a folder and the fleet. They change no exit code. */
-export interface FolderDrift {
+interface FolderDrift {
   readonly notes: readonly string[];
   readonly json: { readonly withoutFile?: readonly string[]; readonly skippedFolders?: readonly string[] };
 }
