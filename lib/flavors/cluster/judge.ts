@@ -36,7 +36,9 @@ function reportOf(
 ): HealthReport {
   const { stage, list, hasGrace, member } = answer;
   const state = stateOf(answer);
-  if (stage === 'held') return inconclusive(state);
+  // A member that has waited past its grace must not count as a failed launch while Init runs.
+  if (stage === 'held' || (stage === 'starting' && hasGrace && entries.length === 0))
+    return inconclusive(state);
   if (stage === 'waiting') return inconclusive(`${state}${conditionOf(entries)}`);
   if (entries.length === 0 && list?.kind === 'usable' && leadership !== undefined && 'reason' in leadership)
     return inconclusive(`no leader is confirmed: ${leadership.reason}`);
