@@ -1,8 +1,9 @@
 import { oldDataText } from '../cluster/old-data.js';
+import { copyLateAt } from '../member/copy.js';
 /** Problems of the data on members' volumes. They are only reported, and change no repair. */
 
 import type { Classified } from '../member/classify.js';
-import { isPresent, lackedKmsKey, stopCause, wasHealthy } from '../member/instance.js';
+import { type InstanceRecord, isPresent, lackedKmsKey, stopCause, wasHealthy } from '../member/instance.js';
 import { findingOf } from '../state/lasting-problems.js';
 import type { Problem } from '../state/problem.js';
 import { inBucket, type Situation, sizeOf } from './situation.js';
@@ -28,7 +29,9 @@ export const volumeSuspect = (situation: Situation): Problem | undefined => {
   if (revision.volumes === undefined || spec.allocation.kind !== 'logicalIds') return undefined;
   const healthy = inBucket(situation, 'healthy').filter(({ member }) => member.health === 'healthy');
   const working = new Set(healthy.map(({ member }) => member.configHash));
-  const failed = members.filter((entry) => hasFailedOnVolumes(entry) && working.has(entry.member.configHash));
+  const failed = members.filter(
+    (entry) => hasFailedOnVolumes(situation, entry) && working.has(entry.member.configHash),
+  );
   const slots = new Set(failed.map(({ member }) => member.logicalId));
   for (const slot of spec.allocation.logicalIds.filter((it) => slots.has(it))) {
     const own = members.flatMap(({ member }) => (member.logicalId === slot ? member : []));
@@ -49,7 +52,7 @@ export const volumeSuspect = (situation: Situation): Problem | undefined => {
     if (present?.diskFault?.state === 'full') continue;
     // A copy that runs out of space may free it again before a check sees a full disk.
     const aside = last.oldData
-      ? `; ${oldDataText(last.oldData)} that is set aside may leave no room for a copy`
+      ? `; ${oldDataText(last.oldData)} that is set aside may leave too little space for a copy`
       : '';
     return {
       name: 'volume suspect',
@@ -62,10 +65,19 @@ export const volumeSuspect = (situation: Situation): Problem | undefined => {
 };
 
 /** The instance got its volumes and never became healthy, and nothing else on record explains that. */
-const hasFailedOnVolumes = ({ member, failedHook }: Classified): boolean => {
+const hasFailedOnVolumes = (situation: Situation, { member, failedHook }: Classified): boolean => {
   const { disks, diskFault, failureCounted, destroyedByUs } = member;
-  if (!failureCounted || wasHealthy(member) || failedHook !== undefined || member.serviceWait) return false;
+  if (wasHealthy(member) || failedHook !== undefined || member.serviceWait) return false;
+  if (!failureCounted && !hasCopiedTooLong(situation, member)) return false;
   if (diskFault?.state === 'full' || lackedKmsKey(member)) return false;
   if (stopCause(member) === 'user' && !destroyedByUs) return false;
   return disks !== undefined && (disks.since !== undefined || disks.why === 'lost');
+};
+
+/** Software may list a member that cannot use its data as catching up for ever. */
+const hasCopiedTooLong = ({ spec, now }: Situation, { copy, goneAt }: InstanceRecord): boolean => {
+  if (copy === undefined || copy.queued) return false;
+  const lateAt = copyLateAt(copy, spec.repair.graceSeconds);
+  const endedAt = copy.endedAt ?? goneAt;
+  return endedAt === undefined ? now.reached(lateAt) : lateAt <= endedAt;
 };

@@ -10,6 +10,7 @@ const EXPLAINED_BY: Partial<Record<CauseKind, readonly ProblemName[]>> = {
   'majority-returning': ['frozen', 'address in use', 'no capacity'],
   'members-failing': [...CLUSTER_FAULTS, 'health unknown', 'rollout failed', 'breaker open'],
   'many-failures': [...CLUSTER_FAULTS, 'rollout failed', 'no capacity', 'launches failing', 'zone failing'],
+  'copy-slow': ['volume suspect'],
   'stale-data': [...CLUSTER_FAULTS, 'frozen', 'address in use', 'no capacity'],
   'one-copy': [
     ...CLUSTER_FAULTS,
