@@ -1,6 +1,7 @@
 /**
- * `npm run simulate:leader -- [--seeds N] [--from S] [--seed S] [--no-mutants] [--search]` plays stories of a cluster with a leader,
- * and then the story of each mutant. `--seed` prints one story, and `--search` looks for the seed of a mutant that is not noticed.
+ * `npm run simulate:leader -- [--seeds N] [--from S] [--seed S] [--data] [--no-mutants] [--search]` plays stories of a cluster with a leader,
+ * and then the story of each mutant. Each seed has two stories. `--seed` prints the first, or the second with `--data`,
+ * and `--search` looks for the seed of a mutant that is not noticed.
  */
 import { parseArgs } from 'node:util';
 import { compileMutants } from '../mutants/mutated.js';
@@ -16,32 +17,40 @@ const { values } = parseArgs({
     from: { type: 'string', default: '1' },
     seed: { type: 'string' },
     'no-mutants': { type: 'boolean', default: false },
+    data: { type: 'boolean', default: false },
     search: { type: 'boolean', default: false },
   },
 });
 const range = (from: number, length: number) => Array.from({ length }, (_, at) => from + at);
 const seeds = values.seed ? [Number(values.seed)] : range(Number(values.from), Number(values.seeds));
-const mutants = values.seed || values['no-mutants'] ? [] : LEADER_MUTANTS;
+const mutants =
+  values.seed || values['no-mutants']
+    ? []
+    : LEADER_MUTANTS.filter(({ theme }) => !values.data || theme === 'data');
 const load = await compileMutants<typeof runStory>(mutants, './leader/run-story.ts');
 
 const SEARCHED_SEEDS = 300;
 let [failures, judged] = [0, 0];
 const run = load();
-for (const seed of seeds) {
-  const { violation, terminations, lines } = await run(seed);
+const themes = (['machines', 'data'] as const).filter((it) =>
+  it === 'data' ? values.data || !values.seed : !values.data,
+);
+const stories = seeds.flatMap((seed) => themes.map((theme) => ({ seed, theme })));
+for (const { seed, theme } of stories) {
+  const { violation, terminations, lines } = await run(seed, theme);
   judged += terminations;
   if (values.seed) for (const line of lines) say(line);
   if (violation === undefined) continue;
   failures += 1;
-  say(`seed ${seed} breaks "${RULES[violation.rule]}": ${violation.message}`);
+  say(`seed ${seed} (${theme}) breaks "${RULES[violation.rule]}": ${violation.message}`);
 }
-say(`${seeds.length} stories, ${judged} terminations judged, ${failures} failed`);
+say(`${stories.length} stories, ${judged} terminations judged, ${failures} failed`);
 
 for (const mutant of mutants) {
   const mutated = load(mutant);
   let found: number | undefined;
   for (const seed of [mutant.seed, ...(values.search ? range(1, SEARCHED_SEEDS) : [])]) {
-    if ((await mutated(seed)).violation?.rule !== mutant.rule) continue;
+    if ((await mutated(seed, mutant.theme)).violation?.rule !== mutant.rule) continue;
     found = seed;
     break;
   }

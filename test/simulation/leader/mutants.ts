@@ -1,10 +1,12 @@
 import type { Edit } from '../mutants/index.js';
+import type { Theme } from './under-test.js';
 import type { Rule } from './witness.js';
 
 export interface LeaderMutant extends Edit {
   readonly name: string;
   readonly also?: readonly Edit[];
   readonly rule: Rule;
+  readonly theme?: Theme;
   readonly seed: number;
 }
 
@@ -89,5 +91,59 @@ export const LEADER_MUTANTS: readonly LeaderMutant[] = [
     replace: 'undefined',
     rule: 'handover',
     seed: 1,
+  },
+  {
+    name: 'start a stale member at once',
+    file: 'lib/flavors/cluster/index.ts',
+    find: 'context.isStale &&',
+    replace: 'false &&',
+    rule: 'stale start',
+    theme: 'data',
+    seed: 1,
+  },
+  {
+    name: 'forget at a destroy which data is current',
+    file: 'lib/app/pass/volumes/mark-volumes.ts',
+    find: "watch !== 'freeing' && watch !== 'free'",
+    replace: "watch === 'watched'",
+    rule: 'stale start',
+    theme: 'data',
+    seed: 1,
+  },
+  {
+    name: 'count the five minutes before a current member has started',
+    file: 'lib/core/cluster/stale-members.ts',
+    find: '? releaseTime(history) :',
+    replace: '? (history?.noQuorumSince ?? 0) + ELECTION_ALONE_MS :',
+    rule: 'stale start',
+    theme: 'data',
+    seed: 3,
+  },
+  {
+    name: 'hold a stale member whose vote is needed',
+    file: 'lib/core/cluster/stale-members.ts',
+    find: 'at === undefined || !reached(now, at)',
+    replace: 'true',
+    rule: 'repair',
+    theme: 'data',
+    seed: 6,
+  },
+  {
+    name: 'take bad data for a bad launch',
+    file: 'lib/core/plan/data-problems.ts',
+    find: 'failures.length < 2',
+    replace: 'true',
+    rule: 'bad data',
+    theme: 'data',
+    seed: 8,
+  },
+  {
+    name: 'blame a volume for one failed instance',
+    file: 'lib/core/plan/data-problems.ts',
+    find: 'failures.length < 2',
+    replace: 'false',
+    rule: 'bad data',
+    theme: 'data',
+    seed: 3,
   },
 ];

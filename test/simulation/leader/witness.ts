@@ -1,3 +1,5 @@
+import { groupId } from '../../../lib/core/base/ids.js';
+import { findingOf } from '../../../lib/core/state/lasting-problems.js';
 import type { Models } from '../../../lib/local/models/index.js';
 import type { Nodes } from '../../../lib/local/ssm/commands.js';
 import type { SimulatedWorld } from '../runner/world.js';
@@ -15,6 +17,10 @@ export const RULES = {
   'lost writes':
     'no acknowledged write is lost, and no second cluster is founded, unless a user recovers or replication is asynchronous',
   'stale leader': 'a promoted replica that was known to be behind is a lost quorum',
+  'stale start':
+    'a stale member waits, and `status` says so, until a current member leads or has been alone for five minutes',
+  'bad data': '`status` names a volume on which successors fail, and no other',
+  restore: 'a restored cluster has the data of its snapshot',
   handover: 'a rollout hands the leadership over once',
   repair: 'the group converges once its faults have ended, and needs a recovery only if its data is lost',
   general: 'the rules of the main simulation hold, except that of the majority',
@@ -39,6 +45,8 @@ export interface Facts {
   faultAt?: number | undefined;
   readonly terminatedByOthers: Set<string>;
   readonly named: Set<string>;
+  readonly damaged: Set<string>;
+  /** A restore counts as one. */
   recoveries: number;
 }
 
@@ -60,7 +68,8 @@ export const witnessLeader = (world: SimulatedWorld, { replication }: Models, fa
     managed: nodes.managed,
     runOnNode: (id, document, parameters, delivery) => {
       const isLeaderless = leader === undefined && clock.now() > ledAt + BLIND_MS;
-      if (parameters.Action?.[0] === 'Admit' && isLeaderless) admittedAlone = id;
+      // With a subject, the command releases a member with data, and starts no empty one.
+      if (parameters.Action?.[0] === 'Admit' && !parameters.Subjects?.[0] && isLeaderless) admittedAlone = id;
       return nodes.runOnNode(id, document, parameters, delivery);
     },
   });
@@ -95,6 +104,10 @@ export const witnessLeader = (world: SimulatedWorld, { replication }: Models, fa
       ({ rule, message }) => !unfit.includes(rule) && !(rule === 'budget' && isExempt(message)),
     );
     if (general) throw new Violation('general', `${general.rule}: ${general.message}`);
+    const { status = {} } = world.planes.one.table.groups.get(groupId(ID)) ?? {};
+    const suspect = findingOf(status, 'volume suspect');
+    if (suspect && !facts.damaged.has(suspect.cause?.resource ?? ''))
+      throw new Violation('bad data', suspect.why);
     if (admittedAlone)
       throw new Violation('empty member', `${admittedAlone} was admitted while no member led`);
     for (const id of live) if (!isLive(id) && !facts.terminatedByOthers.has(id)) terminated(id);
