@@ -106,7 +106,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     return record && understood(record, `group "${id}"`);
   };
   const write = (record: GroupRecord): GroupRecord => {
-    const stored = frozenCopy(record);
+    const stored = frozenCopy({ ...record, answers: frozenCopy(record.answers, true) });
     table.groups.set(record.id, stored);
     return stored;
   };
@@ -133,10 +133,10 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
   const putOnce = <T>(items: Map<string, Versioned<T>>, key: string, value: T): void => {
     const stored = items.get(key);
     if (!stored) {
-      items.set(key, frozenCopy({ schemaVersion: known, value }));
+      items.set(key, frozenCopy({ schemaVersion: known, value }, true));
       return;
     }
-    if (!isDeepStrictEqual(understood(stored, key).value, frozenCopy(value))) {
+    if (!isDeepStrictEqual(understood(stored, key).value, frozenCopy(value, true))) {
       throw new ConflictError(`${key} is stored with other content`);
     }
   };
@@ -244,7 +244,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     putProfile: async (id, key, profile) => {
       const stored = table.profiles.get(`${id} ${key}`);
       if (stored) understood(stored, 'a profile');
-      table.profiles.set(`${id} ${key}`, frozenCopy({ schemaVersion: known, value: profile }));
+      table.profiles.set(`${id} ${key}`, frozenCopy({ schemaVersion: known, value: profile }, true));
     },
     profile: async (id, key) => {
       const stored = table.profiles.get(`${id} ${key}`);
@@ -344,7 +344,7 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
     },
     checkLog: async () => table.checkLog ?? { groups: [] },
     putCheckLog: async (log) => {
-      table.checkLog = frozenCopy(log);
+      table.checkLog = frozenCopy(log, true);
     },
     seenAt: async () => table.seenAt,
     putSeenAt: async (at, failure) => {
