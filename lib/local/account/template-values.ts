@@ -133,12 +133,12 @@ export class TemplateValues {
   }
 
   #attribute(id: string, attribute: string): string {
-    const value = this.#attributes(id, attribute)[attribute];
+    const value = this.#attributes(id)[attribute];
     if (value === undefined) throw new Error(`the local cloud does not know attribute ${attribute} of ${id}`);
     return value;
   }
 
-  #attributes(id: string, wanted = 'Ref'): Attributes {
+  #attributes(id: string): Attributes {
     const resource = this.#template.Resources[id];
     if (!resource) throw new Error(`the template has no "${id}"`);
     const { region, account, names } = this.#place;
@@ -205,16 +205,18 @@ export class TemplateValues {
         const alarm = String(property('AlarmName') ?? name);
         return { Ref: alarm, Arn: arn('cloudwatch', `alarm:${alarm}`) };
       }
-      case 'AWS::EC2::LaunchTemplate':
-        throw new Error(`the local cloud does not create the launch template ${id}`);
-      default: {
-        // The local cloud has no such resource, so a group can only mention it, as a boot script does a database's address.
-        const service = resource.Type.split('::')[1]?.toLowerCase() ?? '';
+      case 'AWS::ElasticLoadBalancingV2::LoadBalancer': {
+        const path = `${property('Type') === 'network' ? 'net' : 'app'}/${name.slice(-32)}/${id16(name)}`;
+        const Ref = arn('elasticloadbalancing', `loadbalancer/${path}`);
         return {
-          [wanted]: wanted.endsWith('Arn') ? arn(service, name) : `${name}.${wanted}.invalid`,
-          Ref: name,
+          Ref,
+          LoadBalancerArn: Ref,
+          LoadBalancerFullName: path,
+          DNSName: `${name.toLowerCase()}.invalid`,
         };
       }
+      default:
+        throw new Error(`the local cloud does not know what a reference to ${resource.Type} gives`);
     }
   }
 }

@@ -50,7 +50,7 @@ describe('the groups of a template', () => {
     expect(groups[0]?.properties).toEqual({ Subnets: [subnet?.ID], TargetGroupARNs: [targets?.ID] });
   });
 
-  it("may name an alarm, the CDK's image parameter, and a resource that the local cloud lacks", () => {
+  it("may name an alarm, the CDK's image parameter, and a load balancer's address", () => {
     const values = [{ Ref: 'Errors' }, { Ref: 'Image' }, { 'Fn::GetAtt': ['Balancer', 'DNSName'] }];
     const template = {
       Parameters: {
@@ -65,9 +65,7 @@ describe('the groups of a template', () => {
     };
     expect(templateGroups(template, PLACE)).toEqual({
       facts: [{ Kind: 'alarms', ID: 'web-errors', Fields: {} }],
-      groups: [
-        { id: 'web', properties: ['web-errors', 'resolve:ssm:/images/web', 'Balancer.DNSName.invalid'] },
-      ],
+      groups: [{ id: 'web', properties: ['web-errors', 'resolve:ssm:/images/web', 'balancer.invalid'] }],
     });
   });
 
