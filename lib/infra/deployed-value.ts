@@ -9,19 +9,15 @@ import {
   Tokenization,
 } from 'aws-cdk-lib';
 import type { IConstruct } from 'constructs';
+import { partitionOf } from '../core/base/partition.js';
 
 /** Which length to assume for a text that only the deployment knows. */
 export type Bound = 'shortest' | 'longest';
 
 const ASSUMED = {
-  shortest: { region: 'us-east-1', partition: 'aws', random: 'X'.repeat(12), unknown: 'x' },
-  // No limit applies to an imported value. This one is longer than the ARN of a function or a key.
-  longest: {
-    region: 'ap-southeast-1',
-    partition: 'aws-us-gov',
-    random: 'X'.repeat(13),
-    unknown: 'x'.repeat(128),
-  },
+  shortest: { region: 'us-east-1', random: 'X'.repeat(12), unknown: 'x' },
+  // This region has the longest ARNs. No limit applies to an imported value; this one is longer than the ARN of a function or a key.
+  longest: { region: 'us-gov-west-1', random: 'X'.repeat(13), unknown: 'x'.repeat(128) },
 } as const;
 
 const ACCOUNT = '123456789012';
@@ -68,16 +64,15 @@ function evaluated(value: unknown, stack: Stack, bound: Bound): unknown {
 }
 
 function pseudoParameter(name: string, stack: Stack, bound: Bound): string {
-  const isAnywhere = Token.isUnresolved(stack.region);
-  const region = isAnywhere ? ASSUMED[bound].region : stack.region;
-  const partition = isAnywhere || /^(?:cn|us-gov)-/.test(region) ? ASSUMED[bound].partition : 'aws';
+  const region = Token.isUnresolved(stack.region) ? ASSUMED[bound].region : stack.region;
+  const { name: partition, dnsSuffix } = partitionOf(region);
   const values: Readonly<Record<string, string>> = {
     'AWS::AccountId': ACCOUNT,
     'AWS::Partition': partition,
     'AWS::Region': region,
     'AWS::StackId': `arn:${partition}:cloudformation:${region}:${ACCOUNT}:stack/${stackName(stack, bound)}/${UUID}`,
     'AWS::StackName': stackName(stack, bound),
-    'AWS::URLSuffix': 'amazonaws.com',
+    'AWS::URLSuffix': dnsSuffix,
   };
   return values[name] ?? ASSUMED[bound].unknown;
 }
@@ -107,7 +102,7 @@ function referenced({ target, displayName: attribute }: Reference, bound: Bound)
   if (!CfnResource.isCfnResource(target)) return pseudoParameter(attribute, stack, bound);
   const type = target.cfnResourceType;
   const property = (key: string) => String(deployedValue(target, Reflect.get(target, key), bound) ?? '');
-  const [partition, region] = ['AWS::Partition', 'AWS::Region'].map((it) =>
+  const [partition, region, domain] = ['AWS::Partition', 'AWS::Region', 'AWS::URLSuffix'].map((it) =>
     pseudoParameter(it, stack, bound),
   );
   const service = type.split('::')[1]?.toLowerCase();
@@ -124,8 +119,7 @@ function referenced({ target, displayName: attribute }: Reference, bound: Bound)
   if (naming === undefined) return unknown;
   const [key, longest, kind] = naming;
   const name = property(key) || generatedName(target, longest, bound);
-  if (attribute === 'Ref' && service === 'sqs')
-    return `https://sqs.${region}.amazonaws.com/${ACCOUNT}/${name}`;
+  if (attribute === 'Ref' && service === 'sqs') return `https://sqs.${region}.${domain}/${ACCOUNT}/${name}`;
   return attribute.endsWith('Arn') || (attribute === 'Ref' && service === 'sns')
     ? arn(`${kind}${name}`)
     : name;
