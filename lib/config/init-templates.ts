@@ -24,19 +24,19 @@ const REPLACES =
   'Most changes under Instance or Flavor, and a change of Encryption, replace the instances by a rolling update. A commit with --pretend shows its effect.';
 const ON_AWS = [
   'The document runs unchanged on the local cloud. For AWS, fill in:',
-  'ImageId: Ubuntu 24.04 works, resolve:ssm:/aws/service/canonical/ubuntu/server/24.04/stable/current/amd64/hvm/ebs-gp3/ami-id',
-  'Subnets: your own, with a route to the internet. The instances install their software at boot.',
+  '- ImageId: Ubuntu 24.04 works, resolve:ssm:/aws/service/canonical/ubuntu/server/24.04/stable/current/amd64/hvm/ebs-gp3/ami-id',
+  '- Subnets: your own, with a route to the internet. The instances install their software at boot.',
 ];
 
 const forCluster = (roles: string): readonly string[] => [
   ...ON_AWS,
-  `IamInstanceProfile: the profile of a NodeRole for ${roles}. Without it the cluster cannot form (docs/reference/iam.md#cluster-nodes).`,
-  'SecurityGroupIds: a security group whose instances may reach each other.',
+  `- IamInstanceProfile: the profile of a NodeRole for ${roles}. Without it the cluster cannot form (docs/reference/iam.md#cluster-nodes).`,
+  '- SecurityGroupIds: a security group whose instances may reach each other.',
 ];
 
 const forEnsemble = (cluster: string): readonly string[] => [
   ...forCluster(`the cluster "${cluster}", with the role "member"`),
-  'LogicalIDs: an unused private address in each subnet.',
+  '- LogicalIDs: an unused private address in each subnet.',
 ];
 
 const instance = (name: string): JsonObject => ({

@@ -34,7 +34,7 @@ describe('group init', () => {
 
   it('says what a cluster needs on AWS', async () => {
     expect((await run('group init etcd')).out).toMatch(
-      /fill in:.*# ImageId: Ubuntu.*# IamInstanceProfile: .*"member".*# LogicalIDs: /s,
+      /fill in:.*# - ImageId: Ubuntu.*# - IamInstanceProfile: .*"member".*# - LogicalIDs: /s,
     );
   });
 

@@ -27,6 +27,7 @@ const CDK = ['bootstrap', 'deploy', 'destroy', 'diff', 'synth'];
 
 /** Of the AWS CLI; those of CloudFormation are played on moto. */
 const AWS = [
+  'sns subscribe',
   's3 cp',
   'ec2 delete-volume',
   'ec2 delete-tags',

@@ -20,7 +20,10 @@ const parse = (Plugin: string, Properties: Json, stored = false) =>
     'store',
     {
       Allocation: { LogicalIDs },
-      Instance: { Plugin: 'aws/ec2-instance', Properties: { RunInstancesInput: { ImageId: 'ami-0abc' } } },
+      Instance: {
+        Plugin: 'aws/ec2-instance',
+        Properties: { RunInstancesInput: { ImageId: 'ami-0abc', IamInstanceProfile: { Name: 'members' } } },
+      },
       Flavor: { Plugin, Properties },
     },
     flavors,

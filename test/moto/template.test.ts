@@ -45,6 +45,8 @@ describeOnMoto('the template, in an account without the CDK', (step, server) => 
     const well = await doctor({ IamInstanceProfile: { Arn: own } });
     expect(well('stack')).toEqual(['ok stack Plain: is CREATE_COMPLETE; groups: 1']);
     expect(well('alarms').join()).toMatch(/^warning .*no confirmed subscription.* arn:aws:sns:/);
+    const [, subscribe = ''] = /: aws (.*)YOUR-ADDRESS/.exec(well('alarms').join()) ?? [];
+    await account.aws(...`${subscribe}ada@example.com`.split(' '));
     expect(well('bootstrap')).toEqual([]);
     // The two that run are the group's own, and its rolling update adds a third.
     expect(well('vcpus').join()).toMatch(/^warning .*the quota is 5; the groups need 4, and up to 6/);
@@ -64,6 +66,7 @@ describeOnMoto('the template, in an account without the CDK', (step, server) => 
     await account.aws('ec2', 'modify-ebs-default-kms-key-id', '--kms-key-id', key);
     await account.aws('ec2', 'enable-ebs-encryption-by-default');
     const ill = await doctor({ IamInstanceProfile: { Name: 'foreign' } });
+    expect(ill('alarms')).toEqual(['ok alarm topic: confirmed subscriptions: 1']);
     expect(ill('node-role').join()).toMatch(/^failed foreign \(api\): .*add it to nodeRoles/);
     expect(ill('volume-key').join()).toMatch(/^failed .*\(web, api\): .* to volumeKeys/);
     expect(await server().seen('denied')).toEqual([]);
