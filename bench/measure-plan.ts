@@ -23,31 +23,47 @@ export const measurePlan: Measurement = {
   name: 'plan',
   title: `planGroup over ${INSTANCES} instances`,
   run: async () => ({
-    figures: [
-      await figure('all healthy', INSTANCES, () => ({})),
-      await figure('one in ten unhealthy, gone, absent or outdated', INSTANCES, troubled),
-      await figure('half of them surplus', INSTANCES / 2, () => ({})),
-    ],
+    figures: await figures(),
     notes: [
       `planGroup: median of ${RUNS} runs in one process after ${WARM_UPS} that warm it up; CPU of the compiler's and the collector's threads included.`,
     ],
   }),
 };
 
-const figure = async (
+interface LargeGroup {
+  readonly name: string;
+  readonly input: Parameters<typeof planGroup>;
+}
+
+export const largeGroups = (): readonly LargeGroup[] => [
+  largeGroup('all healthy', INSTANCES, () => ({})),
+  largeGroup('one in ten unhealthy, gone, absent or outdated', INSTANCES, troubled),
+  largeGroup('half of them surplus', INSTANCES / 2, () => ({})),
+];
+
+const largeGroup = (
   name: string,
   declared: number,
   change: (index: number) => Partial<InstanceRecord>,
-): Promise<Figure> => {
+): LargeGroup => {
   const revision = revisionOf(declared);
-  const group = groupOf(revision);
   const members = Array.from({ length: INSTANCES }, (_, index) => memberOf(revision, index, change(index)));
+  return { name, input: [groupOf(revision), revision, { members, foreign: [] }, NOW] };
+};
+
+const figures = async (): Promise<readonly Figure[]> => {
+  const all: Figure[] = [];
+  for (const group of largeGroups()) all.push(await figure(group));
+  return all;
+};
+
+const figure = async ({ name, input }: LargeGroup): Promise<Figure> => {
   const runs: number[] = [];
   let plan: Plan | undefined;
   for (let run = 0; run < WARM_UPS + RUNS; run += 1) {
     runs.push(
       await cpuOf(() => {
-        plan = planGroup(group, revision, { members, foreign: [] }, NOW);
+        plan = planGroup(...input);
       }),
     );
   }
