@@ -1,5 +1,6 @@
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
+import { idleMembers } from './idle.js';
 import { keysStoryOf } from './keys/index.js';
 import { mixedStoryOf } from './mixed.js';
 import { storyOf, updatingOf } from './plain.js';
@@ -9,12 +10,13 @@ const OF = { plane: 'one', group: 'long' } as const;
 const MINUTE_MS = 60_000;
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'];
 
-/** Stories of two hours: stand-ins of several kinds meet, young instances keep ending, or another series' story is left alone. */
+/** Stories of up to two hours: stand-ins of several kinds meet, members sit idle, young instances keep ending, or another series' story is left alone. */
 export const longStoryOf = (seed: number): Story => {
   const luck = dice(seededRandom(seed * 6007 + 31));
   const own = { seed, skewMs: luck.one([0, 5_000]), lagMs: 0, models: false };
   if (seed % 3 === 1) return { ...own, rests: true, steps: standIns(luck) };
   if (seed % 3 === 2) return { ...own, steps: youngEnds(luck) };
+  if (seed % 6 === 0) return { ...own, ...idleMembers(luck) };
   return { ...luck.one([storyOf, mixedStoryOf, keysStoryOf])(luck.from(1, 2 ** 30)), rests: true };
 };
 

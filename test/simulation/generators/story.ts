@@ -139,6 +139,7 @@ export type Mishap =
       readonly do:
         | 'terminate'
         | 'stop'
+        | 'halt'
         | 'start'
         | 'impair'
         | 'silence'

@@ -5,6 +5,7 @@ import { EVACUATION_MUTANTS } from './evacuation.js';
 import { HOOK_MUTANTS } from './hooks.js';
 import { JOIN_MUTANTS } from './join.js';
 import { KEYS_MUTANTS } from './keys.js';
+import { LAUNCH_MUTANTS } from './launches.js';
 import { LAW_MUTANTS } from './laws.js';
 import { OUTCOME_MUTANTS } from './outcomes.js';
 import { PREMISE_MUTANTS } from './premises.js';
@@ -395,4 +396,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...JOIN_MUTANTS,
   ...PREMISE_MUTANTS,
   ...KEYS_MUTANTS,
+  ...LAUNCH_MUTANTS,
 ];

@@ -45,7 +45,9 @@ export const raise = (world: SimulatedWorld, hazard: Hazard): void => {
     case 'end-young':
       ec2.onBoot(({ id }) => {
         clock.at(clock.now() + hazard.ageMs, () => {
-          if (lasts() && isRunning(id)) ec2.others[hazard.how](id);
+          if (!lasts() || !isRunning(id)) return;
+          ec2.others[hazard.how](id);
+          if (hazard.how === 'shutDown') truth.halted.add(id);
         });
       });
       return;

@@ -21,6 +21,10 @@ export const ON_INSTANCE: Readonly<
 > = {
   terminate: ({ cloud }, id) => cloud.ec2.others.terminate(id),
   stop: ({ cloud }, id) => cloud.ec2.others.stop(id),
+  halt: ({ cloud, truth }, id) => {
+    cloud.ec2.others.shutDown(id);
+    truth.halted.add(id);
+  },
   start: ({ cloud }, id) => cloud.ec2.others.start(id),
   impair: ({ cloud }, id) => cloud.ec2.others.impair(id),
   silence: ({ cloud }, id) => cloud.ec2.others.silence(id),

@@ -7,9 +7,9 @@ export class Exceptions {
   readonly adopted = new Map<string, string>();
   /** Running instances whose `BeforeService` hook has no `done` on record. They are not in service. */
   readonly unprepared = new Set<string>();
-  /** Members that were never healthy, and failed the last check of their rollout. A commit does not put them in service. */
+  /** Members that were never healthy, and failed the last check of their rollout or answered none. A commit does not put them in service. */
   readonly failedOwnCheck = new Set<string>();
-  /** When each member was last in standby, in an evacuated or failing zone, or named while silent. A stand-in that was ordered by then may still be launched. */
+  /** When each member was last in standby, in an evacuated or failing zone, halting, unreached, or named while silent. A stand-in that was ordered by then may still be launched. */
   readonly stoodBy = new Map<string, number>();
   /** Warm members whose termination was ordered while their start was open. They do not count against the ceiling. */
   readonly overruled = new Set<string>();
@@ -40,10 +40,13 @@ export class Exceptions {
 export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> = {
   adopted: ['the instances that the last commit or watch chose'],
   unprepared: ['is not in service until the answer `done` is on record'],
-  failedOwnCheck: ["unless it was never healthy and failed its rollout's last check"],
+  failedOwnCheck: [
+    "unless it was never healthy and failed its rollout's last check, or has answered none in ten minutes",
+  ],
   stoodBy: [
     'the write that records the start of the standby also has the order of its stand-in',
     'each member in the zone gets a stand-in at once, beyond the maximum size',
+    'Halted and unreached cattle get stand-ins beyond the maximum size',
     'Named silent cattle get stand-ins beyond the maximum size',
     'Each failing member gets one stand-in in another zone, beyond the maximum size',
   ],

@@ -7,6 +7,8 @@ type Ports = Pick<Runtime, 'flavors' | 'instances' | 'targetGroups'>;
 export class HealthAnswers {
   /** Instances whose last health check had no answer, or one without a verdict. */
   readonly unknown = new Set<string>();
+  /** Instances that a flavor has ever found healthy. */
+  readonly answered = new Set<string>();
   /** The reasons that flavors have given for a member list that cannot be read. */
   readonly unreadable = new Set<string>();
   /** The instances that the last read of each target group showed as healthy or unhealthy. */
@@ -62,6 +64,7 @@ export class HealthAnswers {
         for (const [id, { health }] of reports)
           if (health === 'unknown') this.unknown.add(id);
           else this.unknown.delete(id);
+        for (const [id, { health }] of reports) if (health === 'healthy') this.answered.add(id);
         return reports;
       },
       members: (...question) => {

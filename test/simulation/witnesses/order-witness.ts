@@ -21,6 +21,7 @@ import { checkZones, isLeavingZone, isMoving, PLANNED_MS } from './evacuation-wi
 import { checkGates } from './gate-witness.js';
 import type { HealthAnswers } from './health-answers.js';
 import { checkDeadlines } from './hook-witness.js';
+import { haltingOrUnreached, longUnanswered } from './idle-witness.js';
 import { returnsWithData } from './kept-witness.js';
 import { mayBeOutdated } from './outdated.js';
 import { checkSilentEnd, namedSilent } from './silent-witness.js';
@@ -191,6 +192,8 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       const before = table.groups.get(id);
       const record = await store.command(id, change, guard);
       if (before !== undefined) checkCommit(parts, before, record);
+      if (before?.configHash !== record.configHash)
+        for (const member of longUnanswered(parts, id)) exceptions.failedOwnCheck.add(member);
       choose(change.revision === undefined ? change.adopting : record.adopting, record);
       note(record);
       return record;
@@ -287,7 +290,7 @@ const checkLaunches = (
     )
       truth.exceptions.drained.add(it.instance);
   const standing = places === undefined ? standingBy(group, parts.now() - PLANNED_MS) : new Set<string>();
-  const failing = inFailingZone(parts, group);
+  const failing = new Set([...inFailingZone(parts, group), ...haltingOrUnreached(parts, group)]);
   for (const id of failing) truth.exceptions.stoodBy.set(id, parts.now());
   const returns = added.every((order) => 'slot' in order && returnsWithData(group, order.slot));
   const live = truth

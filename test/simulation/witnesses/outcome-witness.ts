@@ -8,6 +8,7 @@ import type { Checks } from './checks.js';
 import { checkDescription } from './describe-witness.js';
 import { DESCRIBE_MS, type Described, NOTICED_MS } from './described.js';
 import { checkHealing } from './heal-witness.js';
+import { checkLaunchesPastBreaker } from './idle-witness.js';
 import { checkLoad } from './load-witness.js';
 import { checkBlame, checkUntried, noteLastGood } from './revision-witness.js';
 import type { Trouble } from './trouble.js';
@@ -65,6 +66,7 @@ export const witnessOutcomes = ({ planes, story, faults, ...parts }: Parts): (()
         checkBlame(described);
         checkLoad(described);
         checkLosses(described);
+        checkLaunchesPastBreaker(described, faults.list().length > 0);
         if (failsZone) checkStandIns(described, faults.list().length > 0);
         if (story.changesAccount)
           checkHealing(

@@ -26,6 +26,8 @@ export class Truth {
   readonly taken = new Set<string>();
   /** When each instance got its first rebalance recommendation. */
   readonly advised = new Map<string, number>();
+  /** Instances that have shut themselves down without finishing a job. */
+  readonly halted = new Set<string>();
   /** Runners that have done their job and shut themselves down. */
   readonly finished = new Set<string>();
   /** Groups, as `stack id`, that have been converged with all instances up to date and in service. */

@@ -1,0 +1,90 @@
+import type { Json } from '../../../lib/core/base/json.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import { allowanceOf, highestCeiling, propertiesOf } from './budget.js';
+import { type Described, NOTICED_MS } from './described.js';
+import type { OrderWitnessParts } from './order-witness.js';
+import { SKEW_MS } from './trouble.js';
+
+/** No story has a shorter `HealthTimeout`. */
+const OVERDUE_MS = 60_000 - SKEW_MS;
+const SILENT_MS = 600_000 - SKEW_MS;
+
+/** Cattle outside a quorum, with repair. */
+const getsStandIns = (properties: Json): boolean => {
+  const { Flavor, Repair } = Object(properties);
+  return (
+    allowanceOf(properties).places === undefined &&
+    Flavor?.Plugin !== 'swarm/manager' &&
+    Repair?.Enabled !== false
+  );
+};
+
+/**
+ * The members that may have a stand-in beyond the maximum size (docs/internals/protocol/replacement.md#why-an-instance-is-launched): they
+ * are halting, or have never answered a check while their config has worked in another subnet. A stopped member takes no room anyway.
+ */
+export const haltingOrUnreached = (
+  { stack, table, truth, health, now }: OrderWitnessParts,
+  group: GroupRecord,
+): readonly string[] => {
+  const properties = propertiesOf(table, group);
+  if (!getsStandIns(properties)) return [];
+  const members = truth.members(stack, group.id);
+  const hashOf = ({ tags }: InstanceSight) => tags['infrakit.config.hash'];
+  const isUnreached = (it: InstanceSight) =>
+    !health.answered.has(it.id) &&
+    health.unknown.has(it.id) &&
+    now() - it.launchedAt >= OVERDUE_MS &&
+    members.some(
+      (peer) => peer.subnet !== it.subnet && hashOf(peer) === hashOf(it) && health.answered.has(peer.id),
+    );
+  return members
+    .filter((it) => (it.state === 'stopping' && truth.halted.has(it.id)) || isUnreached(it))
+    .slice(0, highestCeiling(properties))
+    .map(({ id }) => id);
+};
+
+/** The members that a commit does not put in service by outdating them, since they have answered no check in ten minutes. */
+export const longUnanswered = (
+  { stack, truth, health, now }: OrderWitnessParts,
+  group: string,
+): readonly string[] =>
+  truth
+    .members(stack, group)
+    .flatMap(({ id, launchedAt }) =>
+      health.unknown.has(id) && !health.answered.has(id) && now() - launchedAt >= SILENT_MS ? id : [],
+    );
+
+/** An open breaker holds back neither growth nor, beyond its pace, the stand-ins of halted members. */
+export const checkLaunchesPastBreaker = (described: Described, hasFaults: boolean): void => {
+  const { name, plane, properties, group, view, members, truth, isCalm, lasted, check } = described;
+  if (view.Breaker === undefined || !getsStandIns(properties)) return;
+  const isFree =
+    isCalm &&
+    !hasFaults &&
+    view.Freeze === undefined &&
+    view.Rollout === undefined &&
+    !group.aside?.length &&
+    !group.evacuations?.length;
+  const what = () => `${name}: ${members.length} of ${view.Declared}; ${JSON.stringify(view.Reasons)}`;
+  const hasLostNone = truth.shown(plane.stack, group.id, Number.POSITIVE_INFINITY).length === members.length;
+  check(
+    'outage',
+    lasted('lacks growth', isFree && hasLostNone && members.length < view.Declared) < NOTICED_MS,
+    what,
+  );
+  const others = members.filter(
+    ({ id, state }) => !(state === 'stopped' && truth.halted.has(id) && truth.wasAvailable(id)),
+  );
+  const isShort =
+    hasLostNone &&
+    others.length < view.Declared &&
+    members.length < 2 * view.Declared &&
+    others.every(({ id }) => truth.isAvailable(id));
+  check(
+    'outage',
+    lasted('lacks a stand-in', isFree && isShort && group.backoff.failures === 0) < NOTICED_MS,
+    what,
+  );
+};
