@@ -26,6 +26,6 @@ export const LAUNCH_MUTANTS: readonly Mutant[] = [
     replace: '',
     rule: 'ceiling',
     series: 'long',
-    seed: 6,
+    seed: 24,
   },
 ];

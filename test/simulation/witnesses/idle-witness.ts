@@ -9,6 +9,8 @@ import { SKEW_MS } from './trouble.js';
 /** No story has a shorter `HealthTimeout`. */
 const OVERDUE_MS = 60_000 - SKEW_MS;
 const SILENT_MS = 600_000 - SKEW_MS;
+/** A new size reaches a pass with the next sweep at the latest. */
+const GROWN_MS = 90_000;
 
 /** Cattle outside a quorum, with repair. */
 const getsStandIns = (properties: Json): boolean => {
@@ -63,6 +65,7 @@ export const checkLaunchesPastBreaker = (described: Described, hasFaults: boolea
   const isFree =
     isCalm &&
     !hasFaults &&
+    group.noRoom.every(({ until }) => until + SKEW_MS < described.now) &&
     view.Freeze === undefined &&
     view.Rollout === undefined &&
     !group.aside?.length &&
@@ -71,7 +74,7 @@ export const checkLaunchesPastBreaker = (described: Described, hasFaults: boolea
   const hasLostNone = truth.shown(plane.stack, group.id, Number.POSITIVE_INFINITY).length === members.length;
   check(
     'outage',
-    lasted('lacks growth', isFree && hasLostNone && members.length < view.Declared) < NOTICED_MS,
+    lasted('lacks growth', isFree && hasLostNone && members.length < view.Declared) < GROWN_MS,
     what,
   );
   const others = members.filter(
