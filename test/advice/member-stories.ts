@@ -216,7 +216,7 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
         await world.api('Group.ReplaceInstances', { ID, Instances: [member] });
         return { account: { protection: () => world.others.protect(member, false) }, mayLoseData };
       },
-      shows: '--no-disable-api-stop',
+      shows: 'remove the stop protection of',
       steps: ['account protection'],
       except: { ceilings: true },
     },
