@@ -52,6 +52,7 @@ export const WAIT_REASONS = {
   'launch-refused': { begun: true },
   'launch-check': { begun: true, polled: true },
   absent: { begun: true, polled: true },
+  checked: { begun: true, polled: true },
   quorum: { begun: true, polled: true },
 } as const satisfies Record<string, ReasonRules>;
 

@@ -51,6 +51,8 @@ export interface PassState {
   unregistered?: ReadonlySet<InstanceId> | undefined;
   /** Whether recorded health is as fresh as this observation: this pass or the sweep has just checked it. */
   asked: boolean;
+  /** Set if a call of this pass's last health check has failed. */
+  unchecked?: Observation['unchecked'];
   /** The cluster's own member list, as last read in this pass. */
   cluster: ClusterView | undefined;
   /** Absent until this pass has run a health check. */

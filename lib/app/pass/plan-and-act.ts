@@ -115,7 +115,7 @@ const isFresh = ({ asked, group, runtime }: PassState): boolean =>
 const planOnFreshState = async (state: PassState): Promise<Plan> => {
   let plan = await planNow(state);
   if (await unlessCallFails(state, checkLaunchFor(state, plan))) plan = await planNow(state);
-  if (disrupts(plan) && !isFresh(state)) {
+  if (disrupts(plan) && !isFresh(state) && state.unchecked === undefined) {
     await checkAllHealth(state);
     plan = await planNow(state);
   }

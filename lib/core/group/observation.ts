@@ -3,6 +3,7 @@ import type { ClusterView } from '../cluster/cluster.js';
 import type { QuorumHistory } from '../cluster/quorum-history.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { Duplicates } from '../member/plugin-absence.js';
+import type { Unchecked } from '../member/unchecked.js';
 import type { AlarmState, AlarmStates } from '../scaling/follow-rules.js';
 import type { Total } from '../scaling/load-source.js';
 import type { SizeLimits } from '../scaling/size-limits.js';
@@ -37,6 +38,7 @@ export interface Observation {
   /** Names of listed members whose instance has terminated. They are removed from the list before their replacements join. */
   readonly ghosts?: readonly string[];
   readonly untidied?: MemberRemovalFailure;
+  readonly unchecked?: Unchecked;
   /** Members whose drain has just been refused, and why. */
   readonly kept?: ReadonlyMap<InstanceId, string>;
   /** Whether voluntary disruption is allowed now; absent: always. */

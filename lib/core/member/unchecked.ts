@@ -1,6 +1,7 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { HealthReport, InstanceRecord } from './instance.js';
-import { UNKNOWN_GRACE_MS } from './standing.js';
+
+const UNKNOWN_GRACE_MS = 600_000;
 
 /** The members whose record still has an earlier result, because their check was throttled; with AWS's message. */
 export type Unchecked = ReadonlyMap<InstanceId, string>;

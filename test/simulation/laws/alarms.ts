@@ -17,6 +17,8 @@ export const ENTRY_OF: Readonly<Record<string, Explains>> = {
   BreakersOpen: named('breaker open', 'breaker overridden'),
   RolloutsStuck: named('rollout stuck', 'rollout failed', 'rollout stopped'),
   QuorumsLost: named('quorum lost'),
+  // Health is not read either while the instances cannot be listed.
+  HealthStale: named('health stale', 'not observed', 'plugin failing'),
   BackupsLate: named('backup late'),
   CertificatesEnding: named('certificate expiring'),
   UploadsRefused: named('upload refused', 'upload failed'),

@@ -111,7 +111,6 @@ const checkHealthIfNeeded = async (state: PassState, wake: Wake): Promise<void> 
 };
 
 export const checkAllHealth = async (state: PassState): Promise<void> => {
-  state.asked = true;
   const proving = provedByChecks(state.records, rollingOf(state));
   const isAsked = (record: InstanceRecord) => record.warm === undefined && !proving.has(record.id);
   const probed = await probeHealth(
@@ -119,10 +118,12 @@ export const checkAllHealth = async (state: PassState): Promise<void> => {
     state.revision,
     state.records.filter(isAsked),
     state.records.filter((record) => proving.has(record.id)),
-    state.group,
+    { ...state.group, impaired: state.impaired },
   );
   await publishEvents(state.runtime, probed.events);
   state.records = [...probed.records, ...state.records.filter((record) => !isAsked(record))];
+  state.asked = probed.unchecked === undefined;
+  state.unchecked = probed.unchecked;
   state.impaired = probed.impaired;
   state.undecided = probed.undecided;
   state.unregistered = probed.unregistered;
@@ -133,7 +134,7 @@ export const checkAllHealth = async (state: PassState): Promise<void> => {
   if (revision.quorum !== undefined)
     state.quorum = quorumHistory(state.quorum ?? group.status, state.cluster, runtime.clock.now());
   await saveRecords(state, probed.changed);
-  await saveDiskFaults(state, probed.notes);
+  if (!probed.unchecked?.size) await saveDiskFaults(state, probed.notes);
   await saveReplication(state);
   await releaseMembers(state);
   await tidyCluster(state);

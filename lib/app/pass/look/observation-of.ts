@@ -43,6 +43,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
     ...(state.quorum === undefined ? {} : { quorum: state.quorum }),
     ghosts: state.ghosts.map(({ name, instance, address }) => `${name} (${instance ?? address})`),
     ...(state.untidied === undefined ? {} : { untidied: state.untidied }),
+    ...(state.unchecked === undefined ? {} : { unchecked: state.unchecked }),
     ...(kept.size === 0 ? {} : { kept }),
     ...(state.volumes === undefined ? {} : { volumes: state.volumes }),
     ...(state.shortages === undefined ? {} : { shortages: state.shortages }),

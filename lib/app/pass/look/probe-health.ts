@@ -7,6 +7,7 @@ import { terminatingInstances } from '../../../core/group/order.js';
 import { applyHealth, hasNewReason } from '../../../core/member/apply-health.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
 import { withReported } from '../../../core/member/reported.js';
+import { type Unchecked, uncheckedOf } from '../../../core/member/unchecked.js';
 import { unknownEvents } from '../../../core/member/unknown-events.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { askMembers } from '../../health/ask-health.js';
@@ -19,6 +20,8 @@ export interface Probed {
   /** The impaired members, which the sweep compares with the reports of EC2 and the target groups; see `Asked`. */
   readonly impaired: readonly InstanceId[];
   readonly undecided: ReadonlySet<InstanceId>;
+  /** Set if a call has failed. */
+  readonly unchecked: Unchecked | undefined;
   readonly events: readonly GroupEvent[];
   readonly cluster: ClusterView | undefined;
   readonly certificates: CertificateNews;
@@ -35,7 +38,7 @@ export const probeHealth = async (
   revision: Revision,
   records: readonly InstanceRecord[],
   beside: readonly InstanceRecord[],
-  { reported, orders, status }: GroupRecord,
+  { reported, orders, status, impaired: before }: GroupRecord,
 ): Promise<Probed> => {
   const { clock } = runtime;
   const { reports, impaired, undecided, cluster, certificates, notes, unregistered } = await askMembers(
@@ -47,9 +50,11 @@ export const probeHealth = async (
     status.current,
   );
   const now = runtime.clock.now();
+  const all = withReported(reports, reported);
+  const unchecked = uncheckedOf(records, all, now);
   const { records: next, changed } = applyHealth(
     records,
-    withReported(reports, reported),
+    new Map([...all].filter(([id]) => !unchecked.has(id))),
     now,
     terminatingInstances(orders),
   );
@@ -60,7 +65,11 @@ export const probeHealth = async (
   return {
     records: next,
     changed: [...new Set([...changed, ...explained])],
-    impaired,
+    impaired: [
+      ...impaired.filter((id) => !unchecked.has(id)),
+      ...before.filter((id) => unchecked.has(id)),
+    ].sort(),
+    unchecked: [...all.values()].some(({ unasked }) => unasked) ? unchecked : undefined,
     cluster,
     certificates,
     notes,

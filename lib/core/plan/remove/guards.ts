@@ -15,6 +15,7 @@ import { isFailedCanary } from './past-breaker.js';
 import { keptToRejoin } from './rejoining.js';
 import type { Due, Floor, Progress } from './removal.js';
 import { keptForRetention } from './retention-limit.js';
+import { keptUntilChecked } from './throttled-check.js';
 
 type Check = (situation: Situation, due: Due, progress: Progress, floor?: Floor) => Blocker | undefined;
 
@@ -82,6 +83,7 @@ export const CHECKS = {
   },
   'launch-check': (situation, due, { places }) => keptForLaunch(situation, due, places.left()),
   retention: (situation, { entry }, { taken }) => keptForRetention(situation, entry, taken),
+  checked: (situation, { entry }, _, floor) => keptUntilChecked(situation, entry, floor),
 } as const satisfies Record<string, Check>;
 
 export type Guard = keyof typeof GATES | keyof typeof CHECKS;

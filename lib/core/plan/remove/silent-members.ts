@@ -14,7 +14,8 @@ import type { Floor } from './removal.js';
 /** The API has these too, to say why a command cannot proceed. */
 export type SilentFacts = SuccessorFacts & Pick<Situation, 'spec' | 'allocation' | 'zones'>;
 
-export const isSilent = ({ bucket, pastGrace }: Classified): boolean => bucket === 'unknown' && pastGrace;
+export const isSilent = ({ bucket, pastGrace, member }: Classified): boolean =>
+  bucket === 'unknown' && pastGrace && member.unasked !== 'throttled';
 
 /** A stand-in can run beside the member. A pet cannot run twice, and a quorum admits a member only after its predecessor has left. */
 export const canStandIn = ({ spec, revision }: SilentFacts): boolean =>
