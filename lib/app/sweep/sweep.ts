@@ -38,7 +38,8 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
     errors,
     earlier: log.then(({ value }) => new Map(value?.groups.map((it) => [it.id, it]))),
   };
-  const groups = all.filter((group) => isReadable(run, group));
+  const damaged = all.filter((group) => !isReadable(run, group));
+  const groups = all.filter((group) => !damaged.includes(group));
   const swept = groups.filter(({ watch, status }) => watch !== 'free' || status.instancePlugin === undefined);
   const providerOf = memoized((plugin: string | undefined) =>
     sweepProvider(
@@ -66,6 +67,8 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
       return group.watch === 'watched' && runs ? [{ id: group.id, check, unlisted, attempts: seen }] : [];
     }),
   );
+  // A pass may be able to rewrite a damaged item.
+  for (const { id } of damaged) wake({ group: id });
   dueLaunchChecks(runtime, groups, now).forEach(wake);
   const steps = await Promise.allSettled([
     isolated(run, 'send timers', () => sendTimers(runtime, groups, now)),

@@ -284,6 +284,8 @@ export const alarms = () =>
             'groupsdivergent',
             'uploadsrefused',
             'breakersopen',
+            // See sweep-sources.slow.test.ts.
+            'healthstale',
             'sweepmissing',
             'sweeperrors',
             'groupapierrors',
