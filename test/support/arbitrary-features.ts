@@ -284,7 +284,10 @@ export const situatedOf = (seed: number): Situated => {
     ...(quorum && { cluster }),
     ...(scales && { totals: [10 * pick(1, size, size, size + 1)] }),
     ...(oneIn(2) && { launchCheck: pick('done', 'possible') }),
-    ...(oneIn(20) && { kept: new Map([[instanceId('i-0'), 'its drain was refused']]) }),
+    ...(oneIn(20) && {
+      kept: new Map([[instanceId('i-0'), 'its drain was refused']]),
+      ...(size % 2 === 0 && { unchecked: new Map([[instanceId('i-1'), 'its check was throttled']]) }),
+    }),
     ...(hasVolumes && {
       volumes: volumes
         .filter(() => !oneIn(8))

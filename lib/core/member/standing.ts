@@ -78,7 +78,7 @@ export const HEALTH_VALID_MS = 180_000;
 export const INTERRUPTED_WITHIN_MS = 60_000;
 
 /** Unknown health counts as divergence after this time, whatever `Repair.Grace` is. */
-const UNKNOWN_GRACE_MS = 600_000;
+export const UNKNOWN_GRACE_MS = 600_000;
 const BACK_MS = 3_600_000;
 
 type Starts = Pick<InstanceRecord, 'launchedAt' | 'drawnAt' | 'startedAgainAt'>;

@@ -1,7 +1,6 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { HealthReport, InstanceRecord } from './instance.js';
-
-const UNKNOWN_GRACE_MS = 600_000;
+import { UNKNOWN_GRACE_MS } from './standing.js';
 
 /** The members whose record still has an earlier result, because their check was throttled; with AWS's message. */
 export type Unchecked = ReadonlyMap<InstanceId, string>;

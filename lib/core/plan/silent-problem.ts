@@ -33,6 +33,8 @@ export const healthUnknown = (situation: Situation): Problem | undefined => {
   const instead = mayReport ? 'report' : 'nothing';
   if (isNamed(entry))
     return problem(`and its replacement waits${held === undefined ? '' : ` (${held})`}`, instead);
+  // A call has failed, so a successor could not be checked either.
+  if (member.unasked) return problem('so it is not replaced', 'call');
   if (isReached) return problem('although its peers reach it', 'nothing');
   const isUnlisted = revision.quorum !== undefined && cluster?.kind !== 'read';
   return problem(

@@ -145,7 +145,7 @@ export interface Cause {
   /** The key that the document must lose when it gets `Subnets`. */
   readonly subnetKey?: string;
   /** With `health-unknown`: the step instead of terminating the member, if that would not work or not be safe. */
-  readonly offers?: 'report' | 'nothing';
+  readonly offers?: 'report' | 'call' | 'nothing';
   /** The node whose SSM agent fails its commands. */
   readonly agent?: string;
   readonly stuckOn?: StuckOn;
