@@ -27,6 +27,7 @@ export const LAYERS: Readonly<Record<string, Layer>> = {
       'node:crypto',
       'node:https',
       'node:util',
+      'node:zlib',
     ],
   },
   'lib/local': {
