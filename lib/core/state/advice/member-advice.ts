@@ -96,9 +96,15 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
   'repair-disabled': (it) => [unhealthy(it), terminate(it, 'you cannot repair it in place')],
   'health-unknown': (it) => [
     checkMembers(it),
+    it.offers === 'call' &&
+      change(
+        'control-plane',
+        'fix the call that fails, or wait for its service; the instances may be healthy',
+      ),
     it.agent
       ? repairAgent(it.agent)
-      : change(
+      : it.offers !== 'call' &&
+        change(
           'agent',
           'restore the SSM agent, the instance profile or the network of the instances that do not answer',
         ),
