@@ -9,6 +9,7 @@ import { isMissed, type Measurement } from './figure.js';
 import { measureBacklog } from './measure-backlog.js';
 import { measureCommit } from './measure-commit.js';
 import { measureConverge } from './measure-converge.js';
+import { measureFleet } from './measure-fleet.js';
 import { measureHeal } from './measure-heal.js';
 import { measureLambdas } from './measure-lambdas.js';
 import { measureLoad } from './measure-load.js';
@@ -33,6 +34,7 @@ const MEASUREMENTS: readonly Measurement[] = [
   measureSpot,
   measurePools,
   measureRest,
+  measureFleet,
   measureReaction,
   measureScaling,
   measurePatterns,
