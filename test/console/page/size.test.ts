@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildPage } from '../../../bin/build/build-page.js';
+import { NOTICES_FILE } from '../../../bin/build/write-notices.js';
 
 describe('the built page', () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-page-'));
@@ -13,7 +14,9 @@ describe('the built page', () => {
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it('has less than 80 KB gzipped, in three files', () => {
-    const files = readdirSync(directory).sort();
+    const files = readdirSync(directory)
+      .filter((name) => name !== NOTICES_FILE)
+      .sort();
     expect(files).toEqual(['index.html', 'main.css', 'main.js']);
     const bytes = files.reduce((sum, name) => sum + gzipSync(readFileSync(join(directory, name))).length, 0);
     expect(bytes).toBeGreaterThan(10_000);
