@@ -13,7 +13,6 @@ export interface Trouble {
   readonly why: string;
   /** The failure that exceeded `MaxFailures`. */
   readonly cause?: FailureCause;
-  readonly obstacle?: Obstacle;
 }
 
 /**
@@ -36,33 +35,27 @@ export const troubleOf = (
   if (rollout.opportunistic) return undefined;
   if (deadlineSeconds !== undefined && isPastDeadline(rollout, deadlineSeconds, now))
     return { kind: 'fail', why: `not done within its deadline of ${deadlineSeconds} s` };
-  return rollout.status === 'rolling-back' || rollout.isRollback
-    ? undefined
-    : alarmTrouble(updating.alarms, observed.alarms);
+  const alarm = alarmObstacle(rollout, updating.alarms, observed.alarms);
+  return alarm && { kind: alarm.stuckOn === 'alarm-firing' ? 'fail' : 'hold', why: alarm.why };
 };
 
-const alarmTrouble = (
+/** The first of the rollout's alarms that is not known to be OK. */
+export const alarmObstacle = (
+  { status, isRollback, opportunistic }: Rollout,
   names: readonly string[],
   states: Observation['alarms'] = 'unreadable',
-): Trouble | undefined => {
+): (Obstacle & Pick<Trouble, 'why'>) | undefined => {
+  if (status === 'rolling-back' || isRollback || opportunistic) return undefined;
   if (names.length === 0) return undefined;
-  if (states === 'unreadable')
-    return { kind: 'hold', why: 'its alarms cannot be read', obstacle: { stuckOn: 'alarms-unreadable' } };
+  if (states === 'unreadable') return { stuckOn: 'alarms-unreadable', why: 'its alarms cannot be read' };
   const raised = names.find((name) => states.get(name) === 'ALARM');
   if (raised !== undefined)
-    return {
-      kind: 'fail',
-      why: `alarm "${raised}" is in ALARM`,
-      obstacle: { stuckOn: 'alarm-firing', resource: raised },
-    };
+    return { stuckOn: 'alarm-firing', resource: raised, why: `alarm "${raised}" is in ALARM` };
   const unsure = names.find((name) => states.get(name) !== 'OK');
   if (unsure === undefined) return undefined;
-  const exists = states.get(unsure) !== undefined;
-  return {
-    kind: 'hold',
-    why: `alarm "${unsure}" ${exists ? 'has no data' : 'does not exist'}`,
-    obstacle: { stuckOn: exists ? 'alarm-without-data' : 'alarm-missing', resource: unsure },
-  };
+  return states.get(unsure) !== undefined
+    ? { stuckOn: 'alarm-without-data', resource: unsure, why: `alarm "${unsure}" has no data` }
+    : { stuckOn: 'alarm-missing', resource: unsure, why: `alarm "${unsure}" does not exist` };
 };
 
 export interface Outcome {

@@ -31,8 +31,8 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
   {
     name: 'roll on under an alarm',
     file: 'lib/core/rollout/rollout-trouble.ts',
-    find: ': alarmTrouble(updating.alarms, observed.alarms);',
-    replace: ': alarmTrouble([], observed.alarms);',
+    find: 'alarmObstacle(rollout, updating.alarms, observed.alarms);',
+    replace: 'alarmObstacle(rollout, [], observed.alarms);',
     rule: 'gate',
     seed: 76,
     series: 'keys',

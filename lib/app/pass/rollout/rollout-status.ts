@@ -2,7 +2,7 @@ import type { Instant } from '../../../core/base/ids.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
 import { isWaiting } from '../../../core/member/hooks.js';
 import type { Plan } from '../../../core/plan.js';
-import { troubleOf } from '../../../core/rollout/rollout-trouble.js';
+import { alarmObstacle } from '../../../core/rollout/rollout-trouble.js';
 import { isRolling, type Rollout } from '../../../core/rollout.js';
 import { type Obstacle, rolloutProgress } from '../../../core/state/rollout-progress.js';
 import { rolloutState } from '../../../core/state/rollout-state.js';
@@ -19,7 +19,7 @@ export const rolloutStatus = (
   if (!isRolling(rollout)) return rolloutState(group, rollout, undefined, now);
   const { obstacle: known, ...reached } = rolloutProgress(group, rollout, revision.spec, records, now);
   const obstacle =
-    troubleOf(rollout, revision.spec, state, now)?.obstacle ??
+    alarmObstacle(rollout, revision.spec.updating.alarms, state.alarms) ??
     drainObstacle(state, known) ??
     waitObstacle(state, plan) ??
     failureObstacle(rollout);
