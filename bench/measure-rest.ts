@@ -41,7 +41,7 @@ export const measureRest: Measurement = {
     const template = templateAtRest((await freshBundles()).folder);
     const figures: Figure[] = [];
     for (const groups of [1, 10, 100]) {
-      const { ec2, checks, rest, cpuMs } = await measure(groups, template);
+      const { ec2, checks, scheduled, rest, cpuMs } = await measure(groups, template);
       const costs = monthAtRest(rest, prices);
       figures.push(
         {
@@ -51,6 +51,12 @@ export const measureRest: Measurement = {
           limit: { atMost: Math.ceil((groups * SIZE) / INSTANCES_A_PAGE) + 2 },
           infrakit: 12 * groups,
           detail: ec2.named,
+        },
+        {
+          what: `${groups} groups of ${SIZE}: EC2 calls for scheduled events, an hour`,
+          value: scheduled,
+          unit: 'calls',
+          limit: { atMost: 1 },
         },
         {
           what: `${groups} groups of ${SIZE}: EC2 calls of launch checks`,
@@ -111,7 +117,18 @@ export const restOf = async (plane: Plane, groups: number, size: number, templat
   const { traces } = plane;
   const runs = () => [...traces.runs.values()].reduce((sum, count) => sum + count, 0);
   const before = { ...traces, runs: runs(), metricLines: traces.metricLines.length };
-  const cpuMs = (await cpuOf(() => plane.clock.advance(MINUTES * 60_000))) / MINUTES;
+  const statusReads: number[] = [];
+  const cpuMs =
+    (await cpuOf(async () => {
+      const total = () => plane.cloud.callLog.total({ operation: 'DescribeInstanceStatus' });
+      for (let minute = 0; minute < MINUTES; minute += 1) {
+        const earlier = total();
+        await plane.clock.advance(60_000);
+        statusReads.push(total() - earlier);
+      }
+    })) / MINUTES;
+  // Status checks and scheduled events share one operation. Only one sweep of the hour reads the events.
+  const scheduled = Math.max(...statusReads) - Math.min(...statusReads);
   const calls = counted();
   const a = (total: number) => total / MINUTES;
   const byOthers = (principal: string) => principal !== plane.principal('sweep');
@@ -149,7 +166,11 @@ export const restOf = async (plane: Plane, groups: number, size: number, templat
     /** Invocations in the hour beside sweeps and launch checks. */
     passes: runs() - before.runs - MINUTES - groups,
     logged: traces.logLines - before.logLines,
-    ec2: ec2Of(bySweep),
+    ec2: {
+      total: a(calls.total('EC2', bySweep) - scheduled),
+      named: `${ec2Of(bySweep).named}, including the next row's`,
+    },
+    scheduled,
     checks: ec2Of(byOthers),
   };
 };

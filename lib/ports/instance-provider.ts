@@ -3,6 +3,7 @@ import type { ConfigHash, GroupId, InstanceId, Instant, LogicalId, OrderId } fro
 import type { Json, JsonObject } from '../core/base/json.js';
 import type { DestroyContext } from '../core/group/order.js';
 import type { InstanceDescription } from '../core/member/instance.js';
+import type { ScheduledEvent } from '../core/member/scheduled-event.js';
 import type { Market, Pins, Pool, Subnet } from '../core/spec/group-spec.js';
 import type { SpotPrice } from '../core/spec/markets.js';
 import type { InterfaceDescription } from '../core/spec/network-interface.js';
@@ -164,6 +165,8 @@ export interface InstanceProvider {
   spotPrices(types: readonly string[], now: Instant): Promise<readonly SpotPrice[]>;
   /** Instances of the account whose instance or system status check is impaired, or has insufficient data. */
   impaired(): Promise<ImpairedInstances>;
+  /** The open scheduled events of these running instances, or of the whole account's, earliest first. */
+  scheduledEvents(ids?: readonly InstanceId[]): Promise<ReadonlyMap<InstanceId, readonly ScheduledEvent[]>>;
   /** Renders a launch request. It is deterministic, and makes no API call. */
   render(launch: LaunchDescription): LaunchRequest;
   /**

@@ -68,6 +68,29 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     steps: ['edit Spot.Fallback'],
   },
   ...CHURN_STORIES,
+  'retirement-scheduled': {
+    group: spreadCattle(ID, 2),
+    begin: (world, [id]) => {
+      world.others.schedule(id, [
+        { code: 'instance-stop', notBefore: world.now() + 86_400_000, description: '' },
+      ]);
+      return { mayLoseData: () => true };
+    },
+    event: 'instance.retiring',
+    staysConverged: true,
+    steps: [`group destroy-instance ${ID}`],
+  },
+  'reboot-scheduled': {
+    group: spreadCattle(ID, 2),
+    begin: (world, [id]) => {
+      world.others.schedule(id, [
+        { code: 'system-reboot', notBefore: world.now() + 7_200_000, description: '' },
+      ]);
+      return { passes: () => world.others.schedule(id, []) };
+    },
+    isNotice: true,
+    steps: ['wait'],
+  },
   'repair-disabled': {
     group: cattle(ID, 2, { properties: { Repair: { Enabled: false } } }),
     begin: (world, [member]) => {

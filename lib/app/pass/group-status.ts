@@ -8,6 +8,8 @@ import type {
   SweepInstructions,
 } from '../../core/group/group-status.js';
 import { MAX_WOULD_DO } from '../../core/group/item-size.js';
+import { isPresent } from '../../core/member/instance.js';
+import { scheduledDigest } from '../../core/member/scheduled-event.js';
 import { undoneProblems } from '../../core/plan/find-problems.js';
 import { firstOf } from '../../core/plan/zones-left.js';
 import type { Plan } from '../../core/plan.js';
@@ -42,6 +44,7 @@ export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupSt
   const since = plan.divergence > 0 ? (before.divergentSince ?? now) : undefined;
   const until = plan.divergence === 0 && before.divergentSince !== undefined ? now : before.divergentUntil;
   const undecided = state.undecided === undefined ? before.undecided : undecidedDigest(state.undecided);
+  const scheduled = scheduledDigest(state.records.filter(isPresent));
   return {
     revision: state.group.revision,
     declared,
@@ -64,6 +67,7 @@ export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupSt
     ...intentions(state, plan),
     ...balancedBy(state),
     ...heldVolumes(state),
+    ...(scheduled && { scheduled }),
     ...(undecided && { undecided }),
     ...(state.group.launchCheck?.refusal === undefined ? {} : { rechecksLaunch: true }),
     ...clusterStatus(state),

@@ -69,8 +69,8 @@ export const passOver = async (
   const lease = { holder: invocation.id, until: invocation.deadline + LEASE_MARGIN_MS };
   const group = await runtime.store.takeLease(wake.group, lease, runtime.clock.now());
   if (group === undefined) {
-    // The pass that holds the lease does not know the verdict.
-    if (verdict !== undefined) await runtime.wakes.send(wake, CHECK_AGAIN_SECONDS);
+    // The pass that holds the lease knows neither the verdict nor the events.
+    if (verdict !== undefined || wake.readsScheduled) await runtime.wakes.send(wake, CHECK_AGAIN_SECONDS);
     return { outcome: 'busy' };
   }
   runtime.failures.concerns(group.id);

@@ -11,6 +11,7 @@ import { loadOf, servicesOf } from './sweep-loads.js';
 import { publishMetrics, stateOf } from './sweep-metrics.js';
 import { isChecked, type ProviderSources, sweepProvider } from './sweep-provider.js';
 import { inTime, intervalMs, isolated, memoized, reportError, type SweepRun } from './sweep-run.js';
+import { scheduledWakes } from './sweep-scheduled.js';
 import { pacedTargetGroups, targetGroupsOf } from './sweep-targets.js';
 import { wakeFor } from './wake-for.js';
 import { wakeSender } from './wake-sender.js';
@@ -73,6 +74,9 @@ export const sweep = async (runtime: Runtime): Promise<Swept> => {
   const steps = await Promise.allSettled([
     isolated(run, 'send timers', () => sendTimers(runtime, groups, now)),
     isolated(run, 'resume commits', async () => (await stalledCommits(runtime, now)).forEach(wake)),
+    isolated(run, 'read scheduled events', async () =>
+      (await scheduledWakes(run, groups, providerOf(undefined))).forEach(wake),
+    ),
     isolated(run, 'publish metrics', () => publishMetrics(runtime, groups, now)),
     // A sweep that dies before its wakes are sent has observed nothing.
     recordListing(run, providerOf(undefined), () =>

@@ -121,6 +121,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   missedSince: undefined,
   endingSince: undefined,
   churnReason: undefined,
+  scheduled: undefined,
 };
 
 /**

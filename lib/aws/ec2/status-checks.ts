@@ -6,6 +6,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { type InstanceId, instanceId } from '../../core/base/ids.js';
 import { chunks } from '../../core/base/in-flight.js';
+import type { ScheduledEvent } from '../../core/member/scheduled-event.js';
 import {
   type CheckStatus,
   type ImpairedInstances,
@@ -54,6 +55,47 @@ export async function impaired(client: EC2Client): Promise<ImpairedInstances> {
   }
   const undecided = new Set([...found].flatMap(([id, checks]) => (isUndecided(checks) ? id : [])));
   return Object.assign(new Set(found.keys()), { undecided });
+}
+
+/** The values of the filter `event.code` (EC2 API Reference, InstanceStatusEvent). */
+const EVENT_CODES = [
+  'instance-reboot',
+  'system-reboot',
+  'system-maintenance',
+  'instance-retirement',
+  'instance-stop',
+];
+
+/**
+ * A completed event is listed for up to a week, and its description then starts with "[Completed]" (EC2 API Reference,
+ * InstanceStatusEvent). That page does not mention "[Canceled]", so both spellings are accepted.
+ */
+const CLOSED = /^\[(?:completed|cancell?ed)\]/i;
+
+/** The open scheduled events of some running instances, or of all in the account. */
+export async function scheduledEvents(
+  client: EC2Client,
+  ids?: readonly InstanceId[],
+): Promise<ReadonlyMap<InstanceId, readonly ScheduledEvent[]>> {
+  const byCode = { Filters: [{ Name: 'event.code', Values: EVENT_CODES }] };
+  const all =
+    ids === undefined
+      ? [...(await statuses(client, byCode, PAGE).catch((error) => Promise.reject(ec2Error(error))))]
+      : [];
+  for (const some of chunks(ids ?? [], AT_ONCE)) all.push(...(await known(client, some)));
+  const found = new Map<InstanceId, readonly ScheduledEvent[]>();
+  for (const { InstanceId, Events = [] } of all) {
+    const open = Events.flatMap(({ Code: code, NotBefore, NotAfter, Description = '' }) => {
+      const at = (NotBefore ?? NotAfter)?.getTime();
+      return code === undefined || at === undefined || CLOSED.test(Description) ? [] : { code, at };
+    });
+    if (InstanceId && open.length > 0)
+      found.set(
+        instanceId(InstanceId),
+        open.sort((a, b) => a.at - b.at),
+      );
+  }
+  return found;
 }
 
 const checksOf = (status: InstanceStatus): StatusChecks => ({

@@ -18,6 +18,7 @@ export const wakeSchema = z.strictObject({
   impaired: z.enum(['same', 'changed']).optional(),
   due: z.number().optional(),
   commit: z.string().optional(),
+  readsScheduled: z.literal(true).optional(),
   checksLaunch: z.literal(true).optional(),
   happenedAt: z.number().optional(),
   expects: z.strictObject({ instance: z.string(), state: stateSchema }).optional(),

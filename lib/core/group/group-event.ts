@@ -69,6 +69,7 @@ export const EVENT_NAMES = [
   'instance.drain-retried',
   'instance.blocked',
   'instance.hanging',
+  'instance.retiring',
   'instance.foreign',
   'instance.untagged',
   'volume.created',

@@ -156,6 +156,8 @@ export interface SweepInstructions {
   readonly targetGroups?: readonly string[];
   /** The `undecidedDigest` of the members without a verdict of EC2's status checks. */
   readonly undecided?: string;
+  /** The `scheduledDigest` of the members' scheduled events. */
+  readonly scheduled?: string;
   /** Volumes attached to members. The sweep checks that they still are. */
   readonly volumes?: readonly VolumeId[];
 }

@@ -10,6 +10,7 @@ import type {
 } from '../base/ids.js';
 import type { DiskFault } from '../cluster/disk-fault.js';
 import type { OldData } from '../cluster/old-data.js';
+import type { ScheduledEvent } from './scheduled-event.js';
 
 /** EC2's life cycle. `shutting-down` and `terminated` never go back. */
 export type InstanceState = 'pending' | 'running' | 'stopping' | 'stopped' | 'shutting-down' | 'terminated';
@@ -245,8 +246,10 @@ export interface InstanceRecord {
   readonly churnReason?: string;
   /** When the instance was first known to be shutting down. */
   readonly endingSince?: Instant;
-  /** EC2's notice that it will reclaim the instance (Spot interruption, retirement), or its recommendation to move it. */
+  /** EC2's notice that it will reclaim the instance (Spot interruption), or its recommendation to move it. */
   readonly leavingBy?: Leaving;
+  /** EC2's scheduled events, earliest first; absent if there are none. */
+  readonly scheduled?: readonly ScheduledEvent[];
   /** The state in EC2's newest event. Reads may be older: a member that they show running counts as unavailable while this disagrees. */
   readonly told?: StateEvent;
   /** Live but without our tags. */

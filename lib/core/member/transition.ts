@@ -34,6 +34,7 @@ export type MemberEvent =
   | { readonly kind: 'proved'; readonly checks?: HealthChecks }
   | { readonly kind: 'reported'; readonly at: Instant; readonly skipsGrace?: true | undefined }
   | { readonly kind: 'report-withdrawn' | 'standby-begun' | 'standby-ended' | 'retained' }
+  | { readonly kind: 'scheduled'; readonly events: InstanceRecord['scheduled'] }
   | { readonly kind: 'disks'; readonly disks: Disks }
   | {
       readonly kind: 'disk-reported';
@@ -155,6 +156,8 @@ const changeBy = (record: InstanceRecord, event: MemberEvent, now: Instant): Cha
       const health = isUp(record.state) ? unchecked('back in service, not checked yet', now) : {};
       return { standby: undefined, startedAgainAt: now, healthSince: now, ...health };
     }
+    case 'scheduled':
+      return { scheduled: event.events };
     case 'disks':
       return { disks: event.disks };
     case 'disk-reported':
@@ -301,6 +304,8 @@ const powerChange = (
   // A read may show this start after an event has reported the next stop, so the start keeps its own time.
   return {
     ...unchecked('started again, not checked yet', now),
+    // A start moves the instance to new hardware (EC2 User Guide, "Instance retirement").
+    scheduled: undefined,
     startedAgainAt: isNewStart ? Math.min(now, launchedAt) : now,
   };
 };

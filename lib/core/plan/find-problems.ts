@@ -15,6 +15,7 @@ import { volumeChangeRefused } from './plan-volumes.js';
 import { majorityOf } from './quorum.js';
 import { cannotReplace } from './remove/launch-check.js';
 import { retainedProblem } from './remove/retention-limit.js';
+import { scheduledProblems } from './scheduled-problems.js';
 import { healthUnknown } from './silent-problem.js';
 import { inBucket, launchOrders, type Situation, sizeOf, staying } from './situation.js';
 import { spotReclaimed } from './spot/reclaimed-boots.js';
@@ -126,6 +127,7 @@ const FINDERS: readonly Finder[] = [
   noVerdict,
   zoneProblem,
   churnProblem,
+  scheduledProblems,
   volumeChangeRefused,
   instanceStopped,
   retainedProblem,

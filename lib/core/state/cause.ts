@@ -50,6 +50,8 @@ export type MemberCause =
   | 'drain-refused'
   | 'instance-hanging'
   | 'instance-stopped'
+  | 'retirement-scheduled'
+  | 'reboot-scheduled'
   | 'instance-retained'
   | 'termination-refused'
   | 'tags-lost'

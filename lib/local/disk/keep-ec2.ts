@@ -37,6 +37,7 @@ export function keptOthers({ others }: LocalEc2, keeper: Keeper): SomebodyElse {
     heal: kept(others.heal),
     interruptSpot: kept(others.interruptSpot),
     recommendRebalance: kept(others.recommendRebalance),
+    schedule: kept(others.schedule),
     protect: kept(others.protect),
     tag: kept(others.tag),
     untag: kept(others.untag),

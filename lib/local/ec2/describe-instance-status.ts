@@ -1,6 +1,7 @@
 import type {
   DescribeInstanceStatusRequest,
   DescribeInstanceStatusResult,
+  EventCode,
   InstanceStatus,
   InstanceStatusSummary,
 } from '@aws-sdk/client-ec2';
@@ -20,6 +21,7 @@ const FILTERS: FilterFacets<InstanceSnapshot> = {
     'instance-status.reachability': ({ version }) => [REACHABILITY[version.checks.instance]],
     'system-status.reachability': ({ version }) => [REACHABILITY[version.checks.system]],
     'instance-state-name': ({ version }) => [version.state],
+    'event.code': ({ version }) => (version.scheduled ?? []).map(({ code }) => code),
     'availability-zone': ({ facts }) => [facts.zone],
   },
 };
@@ -77,6 +79,13 @@ const statusOf = ({ facts, version }: InstanceSnapshot): InstanceStatus => ({
   InstanceState: stateOf(version.state),
   InstanceStatus: summary(version.checks.instance, version.impairedSince),
   SystemStatus: summary(version.checks.system, version.impairedSince),
+  ...(version.scheduled && {
+    Events: version.scheduled.map(({ code, notBefore, description }) => ({
+      Code: code as EventCode,
+      NotBefore: new Date(notBefore),
+      Description: description,
+    })),
+  }),
 });
 
 const summary = (status: CheckStatus, since: Instant | undefined): InstanceStatusSummary => ({

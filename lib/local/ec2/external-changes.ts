@@ -1,7 +1,7 @@
 import type { InstanceMetadataOptionsRequest } from '@aws-sdk/client-ec2';
 import { rangeOf } from './addresses.js';
 import type { Ec2Context } from './context.js';
-import { type InstanceItem, type Tags, truth } from './instance-item.js';
+import { type InstanceItem, type InstanceVersion, type Tags, truth } from './instance-item.js';
 import { INSTANCE_TYPES } from './instance-types.js';
 import { launch } from './launch.js';
 import { metadataOptionsOf } from './metadata-options.js';
@@ -26,6 +26,8 @@ export interface SomebodyElse {
   /** Sends the interruption warning now, and terminates two minutes later. */
   interruptSpot(id: string): void;
   recommendRebalance(id: string): void;
+  /** Replaces the instance's scheduled events. They are only reported: nothing happens at their time. */
+  schedule(id: string, events: InstanceVersion['scheduled']): void;
   /** Turns termination protection on or off. */
   protect(id: string, on?: boolean): void;
   tag(id: string, tags: Tags): void;
@@ -117,6 +119,7 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
       lifecycle.interrupt(item);
     },
     recommendRebalance: (id) => lifecycle.recommendRebalance(known(id)),
+    schedule: (id, scheduled) => state.change(known(id), clock.now(), { scheduled }),
     protect: (id, on = true) => state.change(known(id), clock.now(), { protected: on }),
     tag: (id, tags) => {
       const item = known(id);

@@ -56,6 +56,11 @@ export interface InstanceVersion {
   readonly checks: { readonly instance: CheckStatus; readonly system: CheckStatus };
   readonly impairedSince?: Instant;
   readonly protected: boolean | 'stop';
+  readonly scheduled?: readonly {
+    readonly code: string;
+    readonly notBefore: Instant;
+    readonly description: string;
+  }[];
   readonly stateReason?: { readonly code: string; readonly message: string };
   /** EC2's `StateTransitionReason`; empty for none. */
   readonly transition: string;

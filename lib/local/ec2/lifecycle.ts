@@ -249,6 +249,7 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
         launchedAt: clock.now(),
         stateReason: PENDING,
         transition: '',
+        scheduled: undefined,
         checks: NOT_APPLICABLE,
       });
       books.write(item.facts.id, { state: 'pending' });

@@ -120,6 +120,7 @@ export const play = ({ warm, steps }: Life, words = 'checked'): readonly Moment[
     if (!isMember) continue;
     if (kind === 'report')
       apply(record.reported ? { kind: 'report-withdrawn' } : { kind: 'reported', at: now });
+    if (kind === 'event') apply({ kind: 'scheduled', events: [{ code: 'instance-stop', at: now }] });
     if (kind === 'retain') apply({ kind: 'retained' });
     if (kind === 'standby') apply({ kind: record.standby ? 'standby-ended' : 'standby-begun' });
     if (kind === 'silent')

@@ -21,6 +21,7 @@ import { observe } from './observe.js';
 import { healthEvents, probeHealth } from './probe-health.js';
 import { proveNew } from './prove-new.js';
 import { readAlarms, readLoads } from './read-loads.js';
+import { readScheduled } from './read-scheduled.js';
 
 /** How long, and how often, a pass polls for EC2's reads to reflect an EC2 event. */
 const EVENT_LAG_MS = 7_000;
@@ -33,6 +34,7 @@ export const lookAtGroup = async (state: PassState, wake: Wake, stepping: boolea
   await observeUntilShown(state, wake, stepping);
   await readLoads(state);
   await lookAtVolumes(state);
+  if (wake.readsScheduled) await readScheduled(state);
   await applyRequests(state);
   await checkHealthIfNeeded(state, wake);
   await markVolumes(state);

@@ -45,6 +45,7 @@ const LOOKS: Readonly<Record<string, EventLook>> = {
   'set-aside': look('doubt', 'pause'),
   'taken-back': look('busy', 'turn'),
   retained: look('doubt', 'pause'),
+  retiring: look('doubt', 'alert'),
   churning: look('doubt', 'turn'),
   'tags-refused': look('doubt', 'alert'),
   'drain-retried': look('doubt', 'turn'),

@@ -31,6 +31,16 @@ const waitForQuiet = ({ retryAt }: Incident) =>
 /** Only stop protection has a key in documents. */
 const protectionOf = ({ key }: Incident) => (key === undefined ? 'termination' : 'stop');
 
+const replaceEarly = ({ group, instances }: Incident) =>
+  losing(
+    run(
+      `group destroy-instance ${group} ${instances}`,
+      'drains and replaces them before that date, within the budget',
+    ),
+    'new instances can take over',
+    'their data outside Volumes',
+  );
+
 export const MEMBER_ADVICE: Advice<MemberCause> = {
   'members-failing': (it) => [checkMembers(it), fixCommonCause],
   'many-failures': (it) => [
@@ -182,6 +192,22 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     ),
     describe(it),
     terminate(it, 'you do not need it'),
+  ],
+  // `key` is set if `Lifetime` replaces them. A start moves an instance to new hardware (EC2 User Guide, "Instance retirement").
+  'retirement-scheduled': (it) => [
+    it.key !== undefined &&
+      wait('Holdfast replaces them one at a time, when the window and the budget allow it'),
+    describe(it),
+    replaceEarly(it),
+    losing(
+      change('instance', 'to keep a root volume instead, stop and start one instance at a time'),
+      'the group can do without it for some minutes',
+      'the data on its instance store',
+    ),
+  ],
+  'reboot-scheduled': (it) => [
+    wait('EC2 interrupts them briefly, and Holdfast replaces only those that stay unhealthy', it.retryAt),
+    replaceEarly(it),
   ],
   'instance-retained': (it) => [
     describe(it),

@@ -1,0 +1,27 @@
+import { contentHash } from '../base/content-hash.js';
+import type { InstanceId, Instant } from '../base/ids.js';
+
+/** Maintenance that EC2 has scheduled for an instance, and has neither completed nor cancelled. */
+export interface ScheduledEvent {
+  /** EC2's event code. */
+  readonly code: string;
+  /** Its earliest start. */
+  readonly at: Instant;
+}
+
+/** The instance does not run again by itself after this event. Any other is a reboot or a short maintenance. */
+export const retires = ({ code }: ScheduledEvent): boolean =>
+  code === 'instance-retirement' || code === 'instance-stop';
+
+export const scheduledText = ({ code, at }: ScheduledEvent): string =>
+  `${code} at ${new Date(at).toISOString()}`;
+
+/** A pass stores this, and the sweep compares it. It is `undefined` without any event. */
+export const scheduledDigest = (
+  members: readonly { readonly id: InstanceId; readonly scheduled?: readonly ScheduledEvent[] | undefined }[],
+): string | undefined => {
+  const lines = members.flatMap(({ id, scheduled = [] }) =>
+    scheduled.map(({ code, at }) => `${id} ${code} ${at}`),
+  );
+  return lines.length === 0 ? undefined : contentHash(lines.sort());
+};
