@@ -9,10 +9,9 @@ import {
   wasHealthy,
 } from '../../member/instance.js';
 import { hasReturned, runningSince } from '../../member/standing.js';
-import type { Plan } from '../../plan.js';
+import type { Action, Plan } from '../../plan.js';
 import { isRolling } from '../../rollout.js';
 import type { RemovalCause } from '../../wait.js';
-import type { Removals } from '../remove/plan-removals.js';
 import type { Situation } from '../situation.js';
 import type { YoungEnd } from './churn-state.js';
 
@@ -27,7 +26,10 @@ const EXPECTED: ReadonlySet<RemovalCause | undefined> = new Set([
 ]);
 
 /** The members whose termination by this plan counts as churn. Their records keep that, since the cause is not known later. */
-export const churnedBy = (situation: Situation, { actions, causes }: Removals): Pick<Plan, 'churned'> => {
+export const churnedBy = (
+  situation: Situation,
+  { actions, causes }: Pick<Plan, 'actions'> & { readonly causes: ReadonlyMap<Action, RemovalCause> },
+): Pick<Plan, 'churned'> => {
   const counted = new Map<InstanceId, RemovalCause | undefined>();
   for (const action of actions)
     if (action.kind === 'destroy' && !EXPECTED.has(causes.get(action)))
