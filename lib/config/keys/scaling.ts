@@ -21,6 +21,8 @@ import type { KeyRules } from './key-rules.js';
 import type { UpdatingProperties } from './updating.js';
 import { toWindow, windowFields } from './window.js';
 
+export const MAX_SCHEDULES = 50;
+
 /** An SQS URL in any partition. The control plane sends the request to its own region. */
 const QUEUE_URL = /^https:\/\/sqs\.[a-z0-9-]+\.[a-z0-9.-]+\/\d{12}\/[A-Za-z0-9_-]{1,80}(?:\.fifo)?$/;
 const URL_RULE =
@@ -249,7 +251,7 @@ export const scaling = z
       .optional(),
     Schedules: z
       .array(schedule)
-      .max(50)
+      .max(MAX_SCHEDULES)
       .meta({
         description: 'Times at which other limits apply; if several are active, the highest Min and Max win',
         absent: 'none',

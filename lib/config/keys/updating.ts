@@ -24,7 +24,11 @@ const maintenanceWindow = z.strictObject(windowFields);
 const canary = z.strictObject({
   Size: amountSchema
     .refine((size) => !isZero(parseAmount(size)), { error: 'must be at least 1' })
-    .meta({ description: 'Number of instances to replace first; not 0', examples: [1] }),
+    .meta({
+      description:
+        'Number of instances to replace first; not 0. Without Canary, a rollout also replaces one first',
+      examples: [1],
+    }),
   Bake: durationSchema
     .meta({
       description: 'How long to observe the canary before continuing',

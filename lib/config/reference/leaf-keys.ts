@@ -13,22 +13,31 @@ export interface Leaf {
   readonly schema: JsonObject;
   /** Whether the parent object requires the key. */
   readonly required: boolean;
+  /** The innermost optional key above this one. A required key is needed only with it. */
+  readonly within?: string;
 }
 
 /** Every leaf in schema order, once for each branch that has it. Refused keys are omitted. */
-export const leavesOf = (schema: Json, path = '', required = false): readonly Leaf[] => {
+export const leavesOf = (schema: Json, path = '', required = false, within?: string): readonly Leaf[] => {
   if (!isJsonObject(schema) || isRefused(schema)) return [];
   const named = schema.additionalProperties;
   const below = [
-    ...branchesOf(schema).flatMap((branch) => leavesOf(branch, path, required)),
-    ...(isJsonObject(named) && isJsonObject(named.properties) ? leavesOf(named, `${path}.${NAMED}`) : []),
-    ...(isJsonObject(schema.items) ? leavesOf(schema.items, path, required) : []),
+    ...branchesOf(schema).flatMap((branch) => leavesOf(branch, path, required, within)),
+    ...(isJsonObject(named) && isJsonObject(named.properties)
+      ? leavesOf(named, `${path}.${NAMED}`, false, within)
+      : []),
+    ...(isJsonObject(schema.items) ? leavesOf(schema.items, path, required, within) : []),
     ...membersOf(schema).flatMap(([key, member]) =>
-      leavesOf(member, path === '' ? key : `${path}.${key}`, requires(schema, key)),
+      leavesOf(
+        member,
+        path === '' ? key : `${path}.${key}`,
+        requires(schema, key),
+        requires(schema, key) ? within : key,
+      ),
     ),
   ];
   const deeper = below.filter((leaf) => leaf.path !== path);
-  return deeper.length > 0 ? deeper : [{ path, schema, required }];
+  return deeper.length > 0 ? deeper : [{ path, schema, required, within }];
 };
 
 /** The paths of all leaves, each once. */

@@ -3,6 +3,7 @@ import { MAX_USER_DATA_BYTES } from '../../core/spec/user-data.js';
 import { inFigures } from '../../core/text/in-figures.js';
 import { MAX_TAGS } from '../ec2/ec2-instance.js';
 import { MAX_PETS, MAX_SIZE } from '../keys/allocation.js';
+import { MAX_SCHEDULES } from '../keys/scaling.js';
 import { MAX_LISTED } from '../keys/updating.js';
 import { MAX_IN_GROUP } from '../keys/volumes.js';
 import {
@@ -26,6 +27,7 @@ const ROWS: readonly (readonly [what: string, most: number, unit: string])[] = [
   ['Instances of a group by `LogicalIDs`', MAX_PETS, ''],
   ['Volumes that a group declares: its logical IDs times its `Volumes`', MAX_IN_GROUP, ''],
   ['Items of `Checkpoints` and of `MaintenanceWindows`', MAX_LISTED, ''],
+  ['Items of `Schedules`', MAX_SCHEDULES, ''],
   ['Size of a boot script or `UserData`, after packing', MAX_USER_DATA_BYTES, 'bytes'],
   ['User tags on an instance', MAX_TAGS, ''],
   ['Revisions that `group history` lists and `group rollback` can restore', HISTORY_KEPT, ''],

@@ -29,11 +29,16 @@ const effectNote = (path: string): string => {
   return effect === usual ? '' : `. *${EFFECT_NOTES[effect]}*`;
 };
 
-const cellsOf = ({ path, schema, required }: Leaf): string =>
+const defaultCell = ({ path, schema, required, within }: Leaf): string => {
+  const words = defaultWords(path, schema, required, code);
+  return words === 'required' && within !== undefined ? `required in ${code(within)}` : words;
+};
+
+const cellsOf = (leaf: Leaf): string =>
   [
-    defaultWords(path, schema, required, code),
-    typeWords(schema),
-    `${String(schema.description ?? '')}${effectNote(path)}`,
+    defaultCell(leaf),
+    typeWords(leaf.schema),
+    `${String(leaf.schema.description ?? '')}${effectNote(leaf.path)}`,
   ]
     .map((cell) => cell.replaceAll('|', '\\|'))
     .join(' | ');
