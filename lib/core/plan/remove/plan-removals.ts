@@ -19,6 +19,17 @@ export interface Removals extends PartialPlan {
 /** The causes of a watched group. */
 export const WATCHED = (Object.keys(CAUSES) as RemovalCause[]).filter((cause) => cause !== 'destroy');
 
+const guardsOf = (exempt: readonly string[]) => ({
+  exempt,
+  gate: applying(GATES, exempt),
+  check: applying(CHECKS, exempt),
+});
+
+/** Combined once, since that costs more than applying them to a small group. */
+const GUARDED = Object.fromEntries(
+  Object.entries(CAUSES).map(([cause, { exempt }]) => [cause, guardsOf(Object.values(exempt).flat())]),
+) as Readonly<Record<RemovalCause, ReturnType<typeof guardsOf>>>;
+
 interface Held {
   readonly cause: RemovalCause;
   readonly due: Due;
@@ -53,8 +64,7 @@ export const planRemovals = (
     const row = CAUSES[cause];
     const dues = given ?? row.due(situation, progress);
     if (dues.length === 0) continue;
-    const exempt = Object.values(row.exempt).flat();
-    const [gate, check] = [applying(GATES, exempt), applying(CHECKS, exempt)];
+    const { exempt, gate, check } = GUARDED[cause];
     const closed = dues.map((due) => due.held ?? gate(situation, due, progress));
     const open = dues.flatMap(({ entry }, at) => (closed[at] ? [] : entry));
     const pace = open.length === 0 ? undefined : row.pace?.(situation, open, progress);
