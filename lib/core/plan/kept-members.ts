@@ -6,8 +6,9 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { Classified } from '../member/classify.js';
 import { isStaying } from '../member/standing.js';
+import { hasNeverAnswered, isUnreached } from '../member/unreached.js';
 import { isHalted, LAUNCH_SKEW_MS } from './breaker.js';
-import { hasNeverAnswered, isUnreached, subnetsForStandIns } from './launch/unreached.js';
+import { subnetsForStandIns } from './launch/silent-subnets.js';
 import { canStandIn } from './remove/silent-members.js';
 import type { Replacement } from './replacements.js';
 import { type Situation, sizeOf } from './situation.js';

@@ -5,7 +5,7 @@ import { hasDoneJob } from '../member/standing.js';
 import { isRolling } from '../rollout.js';
 import type { Problem } from '../state/problem.js';
 import { standingPets } from './divergence.js';
-import { subnetNote } from './launch/unreached.js';
+import { subnetNote } from './launch/silent-subnets.js';
 import { type Situation, sizeOf } from './situation.js';
 
 /** Since when the group has had no healthy member. Launches do not restart this clock; a runner's finished job does. */

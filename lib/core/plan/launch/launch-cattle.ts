@@ -1,3 +1,4 @@
+import { isUnreached } from '../../member/unreached.js';
 import type { Action } from '../../plan.js';
 import { rolloutFacts } from '../../rollout/rollout-facts.js';
 import { isHeld } from '../../rollout.js';
@@ -21,7 +22,7 @@ import {
 import { breakerPace, limitOf } from './launch-limit.js';
 import { whyNotPlaced } from './launch-problems.js';
 import { type LaunchSource, launchSources, noMoreDeclared } from './launch-revision.js';
-import { isUnreached, silentSubnets, subnetsForStandIns } from './unreached.js';
+import { silentSubnets, subnetsForStandIns } from './silent-subnets.js';
 
 /** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
 const MAX_PER_ORDER = 100;

@@ -1,0 +1,19 @@
+/** A member is *unreached* when its health checks run and it has never answered one, as in a subnet without a route to Systems Manager. */
+
+import type { Classified } from './classify.js';
+
+/** The member's boot is overdue, and its checks have got no answer or could not run. */
+export const hasNeverAnswered = ({ member, bucket, proving, noVerdict }: Classified): boolean => {
+  if (member.everHealthy) return false;
+  if (proving) return noVerdict === true;
+  if (bucket === 'unknown') return Boolean(member.unreached ?? member.unasked ?? member.checks);
+  // Its rollout has ended, and `Repair.Grace` is longer than `HealthTimeout`.
+  return bucket === 'booting' && member.checks?.unreached === true && member.unanswered === true;
+};
+
+/** The last check ran, and the node gave no answer. A denied or throttled check is no such evidence. */
+const lastCheckMissed = ({ member, proving }: Classified): boolean =>
+  (proving ? member.checks?.unreached : member.unreached) === true;
+
+export const isUnreached = (entry: Classified): boolean =>
+  hasNeverAnswered(entry) && (entry.pastGrace || entry.proving) && lastCheckMissed(entry);
