@@ -262,7 +262,16 @@ const OTHERS = {
     warmBackoff: failing,
     fallbackBackoff: failing,
   },
-  ...{ breaker: { openSince: at, reason: text }, spotFull: { until: at, reason: text } },
+  ...{
+    breaker: {
+      openSince: at,
+      reason: text,
+      size: 10_000,
+      grownAt: at,
+      growth: { size: 10_000, from: at, launches: 10_000 },
+    },
+    spotFull: { until: at, reason: text },
+  },
   ...{
     backup: { since: at, failed: { times: 1, at, reason: text } },
     lookedUp: { at, found: {}, why: text },

@@ -37,14 +37,15 @@ describe.each([
   it('leaves a due member or an empty slot without an action or a wait', () =>
     never(({ given, plan }) => breaksAccount(given, plan, NOON)));
 
-  it('keeps terminating the instances that it has just launched', () =>
+  it('terminates an instance that it has just launched', () =>
     never((first) => {
       const wasted: string[] = [];
       for (let round = 1, last = first; round <= 8 && last.plan.actions.length > 0; round += 1) {
         last = planned(carriedOut(last, round));
         wasted.push(...destroyed(last.plan).filter((id) => id.startsWith('i-new')));
       }
-      // A plan does not count the room that its own terminations free, so the first launches may be from the steady revision.
-      return wasted.find((id) => !id.startsWith('i-new-1-'));
+      // A plan does not count the room that its own terminations free for pets, so their first launches may be from the steady revision.
+      const isPets = first.given.revision.spec.allocation.kind !== 'size';
+      return wasted.find((id) => !(isPets && id.startsWith('i-new-1-')));
     }));
 });
