@@ -28,7 +28,7 @@ export function elbTargetGroups(client: ElasticLoadBalancingV2Client): TargetGro
       return (await client.send(new DescribeTargetGroupsCommand({ TargetGroupArns: [targetGroup] })))
         .TargetGroups?.[0];
     } catch (error) {
-      if (codeOf(error).startsWith('AccessDenied')) throw new RefusedError(wordsOf(error));
+      if (codeOf(error).startsWith('AccessDenied')) throw new RefusedError(wordsOf(error), { cause: error });
       throw elbError(targetGroup, error);
     }
   };

@@ -40,7 +40,7 @@ const queueError = (url: string, error: unknown): unknown => {
   if (!(error instanceof Error)) return error;
   const words = `queue ${url} was not read: ${error.name}: ${error.message}`;
   if (MISSING.has(error.name)) return new NotFoundError(`no queue ${url}`);
-  if (DENIED.has(error.name)) return new RefusedError(words);
+  if (DENIED.has(error.name)) return new RefusedError(words, { cause: error });
   if (BUSY.has(error.name)) return new ThrottledError(words, { cause: error });
   return isUnanswered(error) ? new UnansweredError(words, { cause: error }) : error;
 };

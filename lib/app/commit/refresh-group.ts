@@ -30,8 +30,12 @@ export const refreshGroup = async (given: Runtime, id: GroupId): Promise<void> =
     log.warn('images were not refreshed', { group: id, error: message });
     // A write conflict or a transient error: the refresh stays due and is retried.
     if (error instanceof ConflictError || isTransient(error)) return;
-    await postpone(given, record, message);
-    if (record.lookedUp?.why === message) return;
+    // A denied refresh stays due too, so that `status` names the call for as long as it fails.
+    const isDenied = given.failures.callOf(error)?.kind === 'denied';
+    const { why, triedAt } = record.lookedUp ?? {};
+    if (isDenied && why !== undefined && triedAt === undefined) return;
+    await postpone(given, record, message, !isDenied);
+    if (why === message) return;
     await publishEvents(given, [groupEvent(clock.now(), 'group.refresh-failed', id, message)]);
   }
 };
@@ -72,9 +76,14 @@ const refresh = async (given: Runtime, record: GroupRecord): Promise<void> => {
   });
 };
 
-const postpone = async ({ store, clock }: Runtime, record: GroupRecord, why: string): Promise<void> => {
+const postpone = async (
+  { store, clock }: Runtime,
+  record: GroupRecord,
+  why: string,
+  pauses = true,
+): Promise<void> => {
   const found = record.lookedUp?.found ?? {};
-  const lookedUp = { at: lookedUpAt(record), found, triedAt: clock.now(), why };
+  const lookedUp = { at: lookedUpAt(record), found, ...(pauses && { triedAt: clock.now() }), why };
   await store.command(record.id, { lookedUp }, { intent: record.intent });
 };
 

@@ -142,7 +142,7 @@ const isInvalid = (error: unknown): boolean => error instanceof Error && INVALID
 const metricError = (error: unknown): unknown => {
   if (!(error instanceof Error)) return error;
   const words = `metrics were not read: ${error.name}: ${error.message}`;
-  if (DENIED.has(error.name)) return new RefusedError(words);
+  if (DENIED.has(error.name)) return new RefusedError(words, { cause: error });
   if (BUSY.has(error.name)) return new ThrottledError(words, { cause: error });
   return isUnanswered(error) ? new UnansweredError(words, { cause: error }) : error;
 };

@@ -54,7 +54,9 @@ const tag = async (
       await client.send(new CreateTagsCommand({ Resources: some.map(({ id }) => id), Tags }));
     } catch (error) {
       if (ec2Meaning(error) !== 'unauthorised') throw ec2Error(error);
-      throw new RefusedError(`cannot adopt ${some.map(({ id }) => id).join(', ')}: ${ec2Words(error)}`);
+      throw new RefusedError(`cannot adopt ${some.map(({ id }) => id).join(', ')}: ${ec2Words(error)}`, {
+        cause: error,
+      });
     }
   }
 };

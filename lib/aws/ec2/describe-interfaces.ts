@@ -37,7 +37,9 @@ export const describeInterfaces = async (
           found.push({ id, subnet, zone, address, ...(isHeld ? { attachment: held } : {}) });
         }
     } catch (error) {
-      throw ec2Meaning(error) === 'unauthorised' ? new RefusedError(ec2Words(error)) : ec2Error(error);
+      throw ec2Meaning(error) === 'unauthorised'
+        ? new RefusedError(ec2Words(error), { cause: error })
+        : ec2Error(error);
     }
   }
   return found;

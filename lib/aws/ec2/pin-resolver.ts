@@ -175,7 +175,9 @@ const parameter = async (ssm: SSMClient, name: string, path: string): Promise<st
     if (isTransient(known)) throw known;
     if (!(error instanceof Error) || !('$fault' in error)) throw error;
     if (error.name === 'AccessDeniedException') {
-      throw new RefusedError(`cannot read SSM parameter "${name}": allow it in the control plane's props`);
+      throw new RefusedError(`cannot read SSM parameter "${name}": allow it in the control plane's props`, {
+        cause: error,
+      });
     }
     throw invalid(path, `SSM refuses "${name}": ${error.message}`);
   }
@@ -309,4 +311,6 @@ const subnetPage = async (ec2: EC2Client, ids: readonly string[], token: string 
 };
 
 const refusedOr = (error: unknown): unknown =>
-  ec2Meaning(error) === 'unauthorised' ? new RefusedError(ec2Words(error)) : ec2Error(error);
+  ec2Meaning(error) === 'unauthorised'
+    ? new RefusedError(ec2Words(error), { cause: error })
+    : ec2Error(error);

@@ -57,7 +57,7 @@ export async function pinnedTypes(
       ...(isJsonObject(requirements) && !question.bySize ? { currentFirst: true } : {}),
     };
   } catch (error) {
-    if (ec2Meaning(error) === 'unauthorised') throw new RefusedError(ec2Words(error));
+    if (ec2Meaning(error) === 'unauthorised') throw new RefusedError(ec2Words(error), { cause: error });
     if (!(error instanceof EC2ServiceException) || ec2Meaning(error) !== undefined) throw ec2Error(error);
     throw new InvalidInputError([{ path: key, message: `EC2 refuses them: ${ec2Words(error)}` }]);
   }

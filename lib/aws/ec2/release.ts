@@ -28,6 +28,6 @@ export const release = async (
     return done;
   } catch (error) {
     if (ec2Meaning(error) !== 'unauthorised') throw ec2Error(error);
-    throw new RefusedError(`cannot detach ${Resources.join(', ')}: ${ec2Words(error)}`);
+    throw new RefusedError(`cannot detach ${Resources.join(', ')}: ${ec2Words(error)}`, { cause: error });
   }
 };
