@@ -70,8 +70,8 @@ export interface ProblemView {
 /** A problem of the control plane itself. `Name` and `Diagnosis.Resource` identify it. */
 export interface FleetProblemView extends ProblemView {
   readonly Level: 'notice' | 'blocked' | 'warning';
-  /** AWS's error, if a call fails. */
-  readonly Error?: string;
+  /** Set if a call fails. `Action` is IAM's, and `Error` is AWS's. */
+  readonly Call?: { readonly Function: string; readonly Action: string; readonly Error: string };
   /** The affected groups; absent if any group may be affected. */
   readonly Groups?: readonly string[];
 }

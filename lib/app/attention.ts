@@ -15,8 +15,7 @@ export interface AttentionItem extends ProblemView {
   readonly Group?: string;
   /** The groups that a problem of the control plane affects, if they are known. */
   readonly Groups?: readonly string[];
-  /** AWS's error, if a call fails. */
-  readonly Error?: string;
+  readonly Call?: FleetProblemView['Call'];
   readonly Zone?: string;
   /** When a freeze or an evacuation expires. */
   readonly Until?: string;
@@ -57,7 +56,7 @@ export const byUrgency = (a: AttentionItem, b: AttentionItem): number => {
   const [one = '', other = ''] = [a.Group, b.Group];
   return (
     levelRank(a) - levelRank(b) ||
-    Number(a.Error !== undefined) - Number(b.Error !== undefined) ||
+    Number(a.Call !== undefined) - Number(b.Call !== undefined) ||
     Number(one !== '') - Number(other !== '') ||
     problemRank(a.Name) - problemRank(b.Name) ||
     Number(one > other) - Number(one < other)

@@ -22,14 +22,14 @@ export const foldAttention = (items: readonly AttentionItem[]): readonly Attenti
   }
   return joinedByCalls([...byCause.values()]).map((same) => {
     const root =
-      same.find((it) => it.Diagnosis?.ConsequenceOf === undefined && it.Error === undefined) ?? same[0];
+      same.find((it) => it.Diagnosis?.ConsequenceOf === undefined && it.Call === undefined) ?? same[0];
     const Until = same.find((it) => it.Until)?.Until;
     return {
       ...withCalls(root, same),
       Level: same[0].Level,
       ...(Until !== undefined && { Until }),
       Groups: [...new Set([root, ...same].flatMap(({ Group, Groups }) => Group ?? Groups ?? []))],
-      Consequences: [...new Set(same.flatMap((it) => (it.Error === undefined ? it.Name : [])))].filter(
+      Consequences: [...new Set(same.flatMap((it) => (it.Call === undefined ? it.Name : [])))].filter(
         (it) => it !== root.Name && it !== 'freeze',
       ),
     };

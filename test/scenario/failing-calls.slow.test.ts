@@ -3,6 +3,7 @@ import { describe, expect } from 'vitest';
 import { specKey } from '../../lib/aws/dynamo/dynamo-keys.js';
 import { groupId } from '../../lib/core/base/ids.js';
 import { FAILURES_PARTITION } from '../../lib/core/deployment.js';
+import { holdfast } from '../advice/operator.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
 import { scenario } from '../support/scenario.js';
 import { cattle } from '../support/scenario-specs.js';
@@ -19,6 +20,23 @@ const start = async (world: World, ...ids: readonly string[]) => {
 const roll = (world: World, id: string) => world.commit(cattle(id, 2, { run: { ImageId: 'ami-0def' } }));
 
 describe('status', () => {
+  scenario(
+    'shows a denial in several functions, and the problems that it causes in several groups, as one entry',
+    async (world) => {
+      const flavor = { HealthCheck: { TCP: { Port: 80 } } };
+      world.faults.add({ kind: 'deny', operation: 'SendCommand' });
+      for (const id of ['a', 'b']) await world.commit(cattle(id, 1, { flavor }));
+      await world.advance(18 * 60);
+      const { out, exitCode } = await holdfast(world, 'status');
+      expect([exitCode, out.match(/^\S.* \((?:blocked|warning)\)/gm)?.length], out).toEqual([6, 1]);
+      for (const name of ['reconcile', 'sweep'])
+        expect(out.replace(/\s+/g, ' ')).toContain(
+          `allow ssm:SendCommand for the role of the function ${name}`,
+        );
+    },
+    { ...OPTIONS, models: true },
+  );
+
   scenario(
     'names a denial once for all groups, with its permission, until the call works',
     async (world) => {

@@ -33,7 +33,7 @@ const failureView = (record: FailureRecord, now: Instant): FleetProblemView => {
     Cause: isCall
       ? `the function ${name} calls ${action}, which is ${kind}: ${message}`
       : `the function ${name} keeps failing (${action}): ${message}`,
-    ...(isCall && { Error: message }),
+    ...(isCall && { Call: { Function: name, Action: action, Error: message } }),
     ...(Groups && { Groups }),
     Diagnosis: {
       Kind: isCall ? `call-${kind}` : 'function-error',

@@ -5,27 +5,46 @@ import { stepsOf } from '../problem-views.js';
 
 type Items = readonly [AttentionItem, ...AttentionItem[]];
 
-/** Problems shorten AWS's message, and some omit its code. */
-const QUOTED = 60;
+const RUN_COMMAND = [
+  'ssm:SendCommand',
+  'ssm:DescribeInstanceInformation',
+  'ssm:GetCommandInvocation',
+  'ssm:ListCommandInvocations',
+];
+const TARGET_HEALTH = 'elasticloadbalancing:DescribeTargetHealth';
+const HEALTH_CHECKS = [...RUN_COMMAND, 'ec2:DescribeInstanceStatus', TARGET_HEALTH];
 
-const actionOf = ({ Diagnosis }: AttentionItem): string | undefined => Diagnosis?.Resource?.split(' ')[1];
+/** The actions whose failure leads to a problem, by its cause or else its name. */
+const CAUSED_BY: Readonly<Record<string, readonly string[]>> = {
+  'not observed': ['ec2:DescribeInstances'],
+  'health unknown': HEALTH_CHECKS,
+  'health stale': HEALTH_CHECKS,
+  'drain refused': [...RUN_COMMAND, 'lambda:InvokeFunction'],
+  'deregistration refused': ['elasticloadbalancing:DeregisterTargets'],
+  'tags refused': ['ec2:CreateTags', 'ec2:DeleteTags'],
+  'action refused': ['ec2:TerminateInstances'],
+  'load unknown': ['cloudwatch:GetMetricData', 'sqs:GetQueueAttributes'],
+  'plugin failing': ['lambda:InvokeFunction'],
+  'rollout-stuck': ['states:StartExecution', 'events:PutEvents'],
+  'launch-denied': ['ec2:RunInstances'],
+  'target-group-failing': [TARGET_HEALTH, 'elasticloadbalancing:RegisterTargets'],
+};
 
-/** Whether the item quotes the call's error, or is the same failure in another function. */
-const isCausedBy = (call: AttentionItem, item: AttentionItem): boolean => {
-  if (item.Stack !== call.Stack || call.Error === undefined) return false;
-  if (item.Error !== undefined)
-    return actionOf(item) === actionOf(call) && item.Diagnosis?.Kind === call.Diagnosis?.Kind;
-  const words = call.Error.slice(call.Error.indexOf(' ') + 1).slice(0, QUOTED);
-  return (
-    item.Cause.includes(words) && (item.Group === undefined || (call.Groups?.includes(item.Group) ?? true))
-  );
+/** Whether the item follows from the call, or is the same failure in another function. */
+const isCausedBy = ({ Stack, Call, Groups, Diagnosis }: AttentionItem, item: AttentionItem): boolean => {
+  if (item.Stack !== Stack || Call === undefined) return false;
+  const kind = item.Diagnosis?.Kind ?? '';
+  if (item.Call !== undefined) return item.Call.Action === Call.Action && kind === Diagnosis?.Kind;
+  if (item.Group !== undefined && Groups?.includes(item.Group) === false) return false;
+  if (kind === 'throttled') return Diagnosis?.Kind === 'call-throttled';
+  return (CAUSED_BY[kind] ?? CAUSED_BY[item.Name] ?? []).includes(Call.Action);
 };
 
 /** Joins the entries that one call has caused, in the place of the first. */
 export const joinedByCalls = (entries: readonly Items[]): readonly Items[] =>
   entries
     .flat()
-    .filter((item) => item.Error !== undefined)
+    .filter((item) => item.Call !== undefined)
     .reduce((all, call) => {
       const [first, ...others] = all.filter((items) => items.some((item) => isCausedBy(call, item)));
       return all
@@ -35,16 +54,13 @@ export const joinedByCalls = (entries: readonly Items[]): readonly Items[] =>
 
 /** Adds the failing calls to an entry's text, and puts the permissions that they lack before its steps. */
 export const withCalls = (root: AttentionItem, items: Items): AttentionItem => {
-  const calls = items.filter((it) => it !== root && it.Error !== undefined);
+  const calls = items.filter((it) => it !== root && it.Call !== undefined);
   if (calls.length === 0) return root;
-  const texts = calls.map(({ Cause, Error: error = '' }) =>
-    root.Cause.includes(error) ? Cause.replace(`: ${error}`, '') : Cause,
-  );
   const denials = calls.filter(({ Diagnosis }) => Diagnosis?.Kind === 'call-denied');
   const Since = root.Diagnosis?.Since ?? calls[0]?.Diagnosis?.Since;
   return {
     ...root,
-    Cause: [root.Cause, ...texts].join('; '),
+    Cause: [root, ...calls].map(({ Cause }) => Cause).join('; '),
     Steps: [...denials, root].flatMap(stepsOf),
     ...(root.Diagnosis && { Diagnosis: { ...root.Diagnosis, Since } }),
   };
