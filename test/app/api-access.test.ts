@@ -1,17 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { task } from '../../lambdas/group-api.js';
+import { systemClock as clock } from '../../lambdas/system.js';
 import { invokedAlias, neededAlias } from '../../lib/app/api-access.js';
 import type { Runtime } from '../../lib/app/runtime.js';
+import { sdkFailureWatch } from '../../lib/aws/calls/sdk-failure-watch.js';
 
 const FUNCTION = 'arn:aws:lambda:eu-west-1:123456789012:function:group-api';
 
 /** What is refused by its alias is refused before anything is asked of the world. */
 const refusalBy = async (arn: string, method: string, params: object) => {
   const context = { invokedFunctionArn: arn, awsRequestId: 'r', getRemainingTimeInMillis: () => 1_000 };
-  const answer = await task({ log: { error: () => {} } } as unknown as Runtime)(
-    { jsonrpc: '2.0', id: 1, method, params },
-    context,
-  );
+  const answer = await task({
+    clock,
+    failures: sdkFailureWatch([], clock),
+    log: { error: () => {} },
+  } as unknown as Runtime)({ jsonrpc: '2.0', id: 1, method, params }, context);
   return 'error' in answer ? answer.error : undefined;
 };
 

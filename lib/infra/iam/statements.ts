@@ -20,7 +20,11 @@ export const onFailures = ({ table }: Foundation, ...actions: string[]) =>
     sid: 'Failures',
     actions: actions.map((it) => `dynamodb:${it}`),
     resources: [table.table.tableArn],
-    conditions: { 'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': [FAILURES_PARTITION] } },
+    conditions: {
+      'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': [FAILURES_PARTITION] },
+      // `ForAllValues` alone also matches a request without the key.
+      Null: { 'dynamodb:LeadingKeys': 'false' },
+    },
   });
 
 export const onIndex = ({ table }: Foundation, ...indexes: string[]) =>

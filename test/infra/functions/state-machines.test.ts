@@ -119,7 +119,7 @@ describe('the role of health-check', () => {
 });
 
 describe('start-rollout', () => {
-  it('starts rolling updates and nothing else', () => {
+  it('starts rolling updates, records its failures and does nothing else', () => {
     expect(may('start-rollout', 'states:StartExecution', arnOf('rolling-update'))).toBe(true);
     expect(may('start-rollout', 'states:StartExecution', arnOf('health-check'))).toBe(false);
     const beyond = synthesized()
@@ -127,7 +127,12 @@ describe('start-rollout', () => {
       .filter((it) => it.effect === 'Allow')
       .flatMap((it) => it.actions)
       .filter((it) => !it.startsWith('logs:'));
-    expect(beyond).toEqual(['states:StartExecution', 'sqs:SendMessage']);
+    expect(beyond).toEqual([
+      'states:StartExecution',
+      'dynamodb:GetItem',
+      'dynamodb:UpdateItem',
+      'sqs:SendMessage',
+    ]);
   });
 
   it('is the only function that starts executions', () => {

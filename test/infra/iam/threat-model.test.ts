@@ -22,7 +22,32 @@ it('lets the functions of the threat model write to the table, and no others', (
         ['PutItem', 'UpdateItem', 'BatchWriteItem'].flatMap((write) => holdersOf(`dynamodb:${write}`)),
       ),
     ].sort(),
-  ).toEqual(['check-health', 'config-uploaded', 'group-api', 'instance-changed', 'reconcile', 'sweep']);
+  ).toEqual([
+    'check-health',
+    'config-uploaded',
+    'group-api',
+    'instance-changed',
+    'reconcile',
+    'start-rollout',
+    'sweep',
+  ]);
+});
+
+it.each([
+  ['FAILURES', true],
+  ['GROUP#web', false],
+  ['FLEET', false],
+])('lets start-rollout use the partition %s: %s', (pk, isAllowed) => {
+  const input = { TableName: synthesized().environmentOf('sweep').HOLDFAST_TABLE, Key: { pk } };
+  for (const operation of ['GetItem', 'UpdateItem']) {
+    const verdict = synthesized()
+      .evaluator()
+      .authorise(
+        { principal: 'start-rollout', service: 'DynamoDB', operation, input },
+        { tagsOf: () => undefined },
+      );
+    expect(verdict === 'allow').toBe(isAllowed);
+  }
 });
 
 const cluster = { controlPlane: { stackTag: 'prod' }, name: 'shop' };
