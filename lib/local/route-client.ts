@@ -63,7 +63,8 @@ export function routeClient<Client extends RoutableClient>(
   client.middlewareStack.remove('loggerMiddleware');
   client.middlewareStack.add(middleware, { step: 'initialize', priority: 'low', name: 'answeredInProcess' });
   // The SDK passes `abortSignal` only to its HTTP handler, and not to middleware.
-  const send = client.send.bind(client);
+  // The class's method is looked up at each call, so that a test may still replace it.
+  const send: RoutableClient['send'] = (...call) => Object.getPrototypeOf(client).send.apply(client, call);
   client.send = (command, options?: { readonly abortSignal?: unknown }) =>
     options?.abortSignal instanceof AbortSignal
       ? untilAborted(options.abortSignal, () => send(command, options))
