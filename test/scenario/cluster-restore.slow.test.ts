@@ -70,9 +70,13 @@ describe('a snapshot of a cluster with a leader', () => {
     expect(sets(world)).toMatchObject([{ losses: 0 }, { losses: 0, restoredFrom: data }]);
     expect(world.members('live')).toEqual(before);
 
+    // The freeze keeps new volumes back until no old one is on record.
+    await world.api('Group.Freeze', { ID: 'clone', Reason: 'all volumes are lost' });
     await giveUp(world, 'clone');
-    await world.clock.advance(20 * MINUTES);
-    expect(sources(world, 'clone')).not.toContain(snapshot);
+    expect((await world.record('clone')).volumes).toEqual([]);
+    await world.api('Group.Thaw', { ID: 'clone' });
+    await world.clock.advance(10 * MINUTES);
+    expect(new Set(sources(world, 'clone'))).toEqual(new Set(['empty']));
     await destroy(world, 'clone');
   });
 
