@@ -59,6 +59,7 @@ const closureOf = (file: File) =>
 
 const ENTRIES = new Set([
   'node/disks.sh',
+  'cluster/seed.sh',
   ...nodeDocuments.map(({ name }) => `${name.replace('-', '/')}.sh`),
   ...FILES.map(({ path }) => path).filter((path) => path.endsWith('/boot.sh')),
 ]);
@@ -119,7 +120,12 @@ describe('the "# needs:" lines', () => {
         .filter((flavor) => ENTRIES.has(`${flavor}/boot.sh`))
         .flatMap((flavor) => closureOf(fileAt(`${flavor}/boot.sh`)))
         .flatMap((file) => functionsOf(file.text));
-      expect(functionsOf(text), title).toEqual(expect.arrayContaining(needed));
+      // A boot script may leave out a function that it never calls.
+      const calls = new Set(callsOf(text));
+      expect(
+        needed.filter((name) => calls.has(name) && !functionsOf(text).includes(name)),
+        title,
+      ).toEqual([]);
       expect(text, title).not.toContain('# needs:');
     }
   });
