@@ -48,8 +48,8 @@ groups:
           Init: |
             set -eo pipefail
             etcd='10.0.1.91:2379,10.0.2.92:2379,10.0.3.93:2379'
-            etcd_keys=/holdfast/$HOLDFAST_STACK/postgres-etcd/ids
-            secrets=/postgres/$HOLDFAST_STACK/$HOLDFAST_GROUP
+            etcd_keys=/holdfast/$HOLDFAST_STACK_TAG/postgres-etcd/ids
+            secrets=/postgres/$HOLDFAST_STACK_TAG/$HOLDFAST_GROUP
             type patroni pg_lsclusters jq || { apt-get update && apt-get install -y patroni python3-etcd postgresql jq; }
             # The package's own empty database would hold the port.
             systemctl disable --now postgresql

@@ -71,7 +71,7 @@ const aSite = (hasVolumes: boolean) => {
         .judge(COMMANDS, context, [{ id, privateIp: ADDRESS }], { kind: 'output', byInstance })
         .get(id);
     };
-    const Init = `printf $HOLDFAST_FOUNDS >founds; printf $HOLDFAST_STALE >stale; echo $HOLDFAST_STACK $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; exit ${exitCode}`;
+    const Init = `printf $HOLDFAST_FOUNDS >founds; printf $HOLDFAST_STALE >stale; echo $HOLDFAST_STACK_TAG $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; exit ${exitCode}`;
     const restoredVolume = restored === '' ? undefined : volumeId(restored);
     bash(cluster.prepare({ ...COMMANDS, Init, DataDir }, { ...context, restoredVolume, isStale }).init);
     const read = (file: string) =>

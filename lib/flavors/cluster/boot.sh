@@ -11,7 +11,7 @@ run_init() {
   export HOLDFAST_STALE=0
   [ "$Origin $Release" != 'returned stale' ] || HOLDFAST_STALE=1
   local name=${Path#/holdfast/}
-  HOLDFAST_STACK=${name%/*} HOLDFAST_GROUP=${name##*/} HOLDFAST_FOUNDS=$1 HOLDFAST_RESTORED=${2:-0} "$Init" </dev/null
+  HOLDFAST_STACK_TAG=${name%/*} HOLDFAST_GROUP=${name##*/} HOLDFAST_FOUNDS=$1 HOLDFAST_RESTORED=${2:-0} "$Init" </dev/null
 }
 
 # Data of a member that was interrupted while founding belongs to no cluster yet.
