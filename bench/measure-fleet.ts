@@ -171,7 +171,6 @@ const rollOut = async (plane: Plane) => {
   const counted = countCalls(plane.cloud.callLog);
   await plane.commit(range(ROLLED).map((index) => service(index, 'ami-0def')));
   const start = plane.clock.now();
-  // Convergence also waits for the sweep that sees the last termination, which would round the time to minutes.
   const hasRolled = async (ID: string) => {
     const { Instances, Rollout } = await plane.call('Group.DescribeGroup', { ID });
     return (

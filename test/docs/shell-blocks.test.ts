@@ -143,9 +143,9 @@ describe('the figures that pages repeat', () => {
       ([, price]) => price ?? [],
     );
     const named = [...pricesOf(README), ...pricesOf(MONITORING)];
-    expect(named).toHaveLength(3);
+    expect(named).toHaveLength(5);
     expect(named.filter((price) => ![...listed, ...whole].includes(price))).toEqual([]);
-    expect(pricesOf(README)).toEqual([whole[0], whole.at(-1)]);
+    expect(pricesOf(README)).toEqual([whole[0], whole[2], whole[4], whole.at(-1)]);
   });
 
   it('are the times and calls that the bench measured', () => {
