@@ -122,13 +122,18 @@ const causeOfRollout = async (
 const shortageCause = ({ quota }: LaunchHold): Cause => ({ kind: quota ? 'quota-full' : 'no-capacity' });
 
 /** The causes of the problems that `groupState` derives from other parts of the status. */
-export const statusCauses = (
+export const statusCauses = async (
   state: PassState,
   { quorumLost, divergence }: GroupStatus,
   now: Instant,
-): Pick<GroupStatus, 'quorumCause' | 'divergenceCause'> => {
+): Promise<Pick<GroupStatus, 'quorumCause' | 'divergenceCause'>> => {
   const since = state.group.status.quorumCause?.since ?? now;
-  const divergenceCause = divergence > 0 ? lostTags(state) : undefined;
+  // Such a member is not silent, so no problem of its own names a throttled target group.
+  const throttled = state.records.find((it) => it.unasked === 'throttled' && isPresent(it));
+  const divergenceCause =
+    divergence > 0
+      ? (lostTags(state) ?? (throttled && (await targetGroupCause(state, throttled))))
+      : undefined;
   return {
     ...(quorumLost !== undefined && { quorumCause: { ...lossCause(state), since } }),
     ...(divergenceCause && { divergenceCause }),

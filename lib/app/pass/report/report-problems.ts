@@ -68,7 +68,7 @@ export const reportProblems = async (
     {
       ...status,
       ...withOpenErrors(state, status),
-      ...statusCauses(state, status, now),
+      ...(await statusCauses(state, status, now)),
       ...(await unlessCallFails(state, diagnoseRollout(state, status, diagnosed, now))),
       ...(shared && { sharedFailure: shared }),
       ...(now < overriddenUntil && { overriddenUntil }),
