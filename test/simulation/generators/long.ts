@@ -1,3 +1,4 @@
+import type { JsonObject } from '../../../lib/core/base/json.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type Dice, dice } from './dice.js';
 import { idleMembers } from './idle.js';
@@ -26,8 +27,15 @@ const standIns = (luck: Dice): readonly Step[] => {
     size: luck.from(3, 6),
     version: 0,
     repair: { Grace: luck.one(['1m', '10m']), LaunchFirst: luck.chance(0.3) },
-    updating: { MaxSurge: luck.from(0, 1), Strategy: luck.one(['rolling', 'opportunistic']) },
-    spotShare: { OnDemandBase: luck.from(0, 1), OnRebalance: luck.one(['replace', 'replace', 'ignore']) },
+    updating: {
+      ...luck.one<JsonObject>([{}, { MaxSurge: 1 }, { MaxSurge: 1, MaxUnavailable: 0 }]),
+      Strategy: luck.one(['rolling', 'opportunistic']),
+    },
+    spotShare: {
+      OnDemandBase: luck.from(0, 1),
+      OnRebalance: luck.one(['replace', 'replace', 'ignore']),
+      Fallback: luck.one([true, true, 2]),
+    },
   };
   const member = () => ({ ...OF, luck: luck.one([luck.fraction(), 0.99]) });
   const event = (): Action =>
@@ -50,6 +58,7 @@ const standIns = (luck: Dice): readonly Step[] => {
       at: 5 * MINUTE_MS + luck.upTo(15 * MINUTE_MS),
       ...event(),
     })),
+    { at: 26 * MINUTE_MS, do: 'interrupt', ...member() },
   ];
 };
 

@@ -7,6 +7,7 @@ import { JOIN_MUTANTS } from './join.js';
 import { KEYS_MUTANTS } from './keys.js';
 import { LAUNCH_MUTANTS } from './launches.js';
 import { LAW_MUTANTS } from './laws.js';
+import { LONG_MUTANTS } from './long.js';
 import { OUTCOME_MUTANTS } from './outcomes.js';
 import { PREMISE_MUTANTS } from './premises.js';
 import { SCALING_MUTANTS } from './scaling.js';
@@ -275,6 +276,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...SCALING_MUTANTS,
   ...OUTCOME_MUTANTS,
   ...LAW_MUTANTS,
+  ...LONG_MUTANTS,
   ...SILENT_MUTANTS,
   {
     name: 'launch Spot before the on-demand base',

@@ -58,7 +58,7 @@ export const ON_INSTANCE: Readonly<
     if (value === undefined) return;
     ec2.others.untag(id, [tag]);
     truth.untagged.set(id, { tag, at: clock.now() });
-    clock.at(clock.now() + ms, () => ec2.others.tag(id, { [tag]: value }));
+    clock.at(clock.now() + ms, () => ec2.instance(id) && ec2.others.tag(id, { [tag]: value }));
   },
   'kill-software': ({ models }, id) => void models?.kill(id),
   'fill-root-disk': ({ faults }, instance) => void faults.add({ kind: 'root-disk-full', instance }),

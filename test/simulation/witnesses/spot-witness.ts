@@ -164,8 +164,8 @@ export const witnessReclaims = (parts: Parts) => {
         kept.map((it) => it.id),
       );
   };
-  cloud.ec2.books.onChange(({ id: instance, state, tagsAtLaunch }, before) => {
-    if (state !== 'shutting-down' || before?.state === state || !truth.taken.has(instance)) return;
+  cloud.ec2.books.onChange(({ id: instance, endedBy, tagsAtLaunch }, before) => {
+    if (endedBy === before?.endedBy || !truth.taken.has(instance)) return;
     look();
     const { 'holdfast.stack': stack = '', 'infrakit.group': id = '' } = tagsAtLaunch;
     const table = Object.values(planes).find((it) => it.stack === stack)?.table;

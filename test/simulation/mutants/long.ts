@@ -1,0 +1,64 @@
+import type { Edit, Mutant } from './index.js';
+
+const EXCHANGE = 'lib/core/plan/spot/spot-exchange.ts';
+
+const UNFINISHED: Edit = {
+  file: EXCHANGE,
+  find: 'Number(mayEnd && hasStandIn(situation, present, first))',
+  replace: '0',
+};
+
+/** The scale-in does not complete the exchange either. */
+const UNPREFERRED: readonly Edit[] = [
+  { file: EXCHANGE, find: 'mayMove(entry) && hasStandIn(situation, present, entry)', replace: '!entry' },
+  { file: EXCHANGE, find: 'Math.max(0, there[market] - wanted[market])', replace: '0' },
+];
+
+export const LONG_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'terminate the healthy stand-in of an exchange as surplus',
+    ...UNFINISHED,
+    also: UNPREFERRED,
+    rule: 'churn',
+    series: 'long',
+    seed: 9,
+  },
+  {
+    name: 'repeat an exchange every 15 minutes for ever',
+    ...UNFINISHED,
+    also: [
+      ...UNPREFERRED,
+      { file: 'lib/core/plan/churn/churn.ts', find: 'const ROUNDS = 3;', replace: 'const ROUNDS = 1;' },
+    ],
+    rule: 'rest',
+    series: 'long',
+    seed: 9,
+  },
+  {
+    name: 'terminate an interrupted member at once if Fallback is limited',
+    file: 'lib/core/plan/spot/interruptions.ts',
+    find: 'serving.includes(entry) &&',
+    replace: "serving.includes(entry) && situation.spec.spot?.fallback.kind !== 'count' &&",
+    rule: 'notice',
+    series: 'long',
+    seed: 4,
+  },
+  {
+    name: 'forget young instances that others have terminated',
+    file: 'lib/core/plan/churn/young-ends.ts',
+    find: 'return lostAt < launchedAt + YOUNG_MS',
+    replace: 'return lostAt < launchedAt',
+    rule: 'losses',
+    series: 'long',
+    seed: 35,
+  },
+  {
+    name: 'forget young instances that repair has terminated',
+    file: 'lib/app/pass/orders/write-orders.ts',
+    find: 'await markChurn(state, plan);',
+    replace: '',
+    rule: 'losses',
+    series: 'long',
+    seed: 2,
+  },
+];
