@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { addCounts, countingChecks, noCounts, uncheckedRules } from './checks.js';
+import { tooFewChecks } from './least-checks.js';
 import { RULES } from './violation.js';
 
 /** These name states and read stored values. A witness that shared a decision with the planner would share its mistakes. */
@@ -60,6 +61,7 @@ describe('the count of checks', () => {
     skip('budget', 'quorum');
     addCounts(sum, counts);
     addCounts(sum, counts);
+    expect(tooFewChecks(sum)).toContain('rule budget was checked 4 times, and needs 1000');
     expect(blamed).toEqual(['budget: too few']);
     expect(sum).toMatchObject({ budget: { made: 4, skipped: 2 }, quorum: { made: 0, skipped: 2 } });
     expect(uncheckedRules(sum)).toEqual(Object.keys(RULES).filter((rule) => rule !== 'budget'));
