@@ -64,6 +64,7 @@ const TESTS: Readonly<Record<string, readonly (readonly [file: string, title: st
     [COMMANDING, "lets four functions send the script that runs a health check's command"],
     [IAM, 'lets only reconcile launch, tag and terminate'],
   ],
+  'the function `start-rollout`': [[IAM, 'lets start-rollout use the partition %s: %s']],
   'a node': [
     [NODE_ROLE, 'gives a %s only the permissions that it needs'],
     [IAM, 'gives a node no permission in Lambda, DynamoDB, SQS or EC2'],

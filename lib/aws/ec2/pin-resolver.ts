@@ -175,9 +175,12 @@ const parameter = async (ssm: SSMClient, name: string, path: string): Promise<st
     if (isTransient(known)) throw known;
     if (!(error instanceof Error) || !('$fault' in error)) throw error;
     if (error.name === 'AccessDeniedException') {
-      throw new RefusedError(`cannot read SSM parameter "${name}": allow it in the control plane's props`, {
-        cause: error,
-      });
+      throw new RefusedError(
+        `cannot read SSM parameter "${name}": allow it in the control plane's props (${error.message})`,
+        {
+          cause: error,
+        },
+      );
     }
     throw invalid(path, `SSM refuses "${name}": ${error.message}`);
   }

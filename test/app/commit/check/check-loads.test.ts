@@ -102,7 +102,7 @@ describe('a commit that tracks a load', () => {
   it('is refused with the line to add when the control plane may not read the queue', async () => {
     const line = 'add "arn:aws:sqs:eu-west-1:123456789012:jobs" to its scalingQueues and deploy it';
     expect(await issuesOf({ queue: new RefusedError('AccessDenied') }, JOBS)).toEqual([
-      `Properties.Scaling.Track[0].Queue: the control plane may not read this queue: ${line}`,
+      `Properties.Scaling.Track[0].Queue: the control plane may not read this queue: ${line} (AccessDenied)`,
     ]);
   });
 
@@ -117,7 +117,7 @@ describe('a commit that tracks a load', () => {
       'Properties.Scaling.Track[0].TargetGroup: belongs to load balancer "net/lb/77", and only Application Load Balancers count requests: follow a Metric',
     ]);
     expect(await issuesOf({ metric: new RefusedError('AccessDenied') }, SESSIONS)).toEqual([
-      'Properties.Scaling.Track[0].Metric: the control plane may not read metrics and target groups: deploy its stack with this version of Holdfast',
+      'Properties.Scaling.Track[0].Metric: the control plane may not read metrics and target groups: deploy its stack with this version of Holdfast (AccessDenied)',
     ]);
   });
 });
