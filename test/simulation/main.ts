@@ -49,13 +49,16 @@ const { values } = parseArgs({
     poked: { type: 'boolean', default: false },
     long: { type: 'boolean', default: false },
     keys: { type: 'boolean', default: false },
+    failing: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
     help: { type: 'boolean', short: 'h', default: false },
   },
 });
 
 const series =
-  (['account', 'mixed', 'crowded', 'poked', 'keys', 'long'] as const).find((name) => values[name]) ?? 'plain';
+  (['account', 'mixed', 'crowded', 'poked', 'keys', 'long', 'failing'] as const).find(
+    (name) => values[name],
+  ) ?? 'plain';
 const chosenStory = SERIES[series];
 const COMMAND = `npm run simulate --${series === 'plain' ? '' : ` --${series}`}`;
 

@@ -1,5 +1,6 @@
 import { accountStoryOf } from './account.js';
 import { crowdedStoryOf } from './crowded.js';
+import { failingStoryOf } from './failing.js';
 import { keysStoryOf } from './keys/index.js';
 import { longStoryOf } from './long.js';
 import { mixedStoryOf } from './mixed.js';
@@ -16,6 +17,7 @@ export const SERIES = {
   poked: pokedStoryOf,
   keys: keysStoryOf,
   long: longStoryOf,
+  failing: failingStoryOf,
 } as const;
 
 export type Series = keyof typeof SERIES;

@@ -42,6 +42,10 @@ export class Trouble {
         const fault = faults.call(service, operation);
         return noted(fault, (fault.before ?? fault.after ?? fault.postpone) !== undefined);
       },
+      attempt: (...call) => {
+        const fault = faults.attempt(...call);
+        return noted(fault, fault !== undefined);
+      },
       readAge: (operation) => {
         const age = faults.readAge(operation);
         if (operation === 'DescribeInstances') this.newestRead = Math.max(this.newestRead, this.#now() - age);
