@@ -22,7 +22,7 @@ const VENDED = 'Step Functions has the log of a machine delivered';
 const NESTED = 'Step Functions follows an execution that another one started, and stops it with that one';
 
 /** Actions that our code never calls, though its roles need them, and why. */
-const ON_BEHALF: Readonly<Record<string, string>> = {
+export const ON_BEHALF: Readonly<Record<string, string>> = {
   'Log/logs:CreateLogStream': 'Lambda writes the log',
   'Log/logs:PutLogEvents': 'Lambda writes the log',
   'TakeWakes/sqs:DeleteMessage': 'Lambda polls the queue',
