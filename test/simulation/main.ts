@@ -7,7 +7,15 @@ import { compileMutants } from './mutants/mutated.js';
 import { playAll, type Report } from './runner/crew.js';
 import { runStory } from './runner/run-story.js';
 import { onlySteps, shrink } from './runner/shrink.js';
-import { addCounts, countsTable, noCounts, reachesEveryRule, uncheckedRules } from './witnesses/checks.js';
+import {
+  addCounts,
+  countsTable,
+  FIXED_SEEDS,
+  noCounts,
+  reachesEveryRule,
+  uncheckedRules,
+} from './witnesses/checks.js';
+import { tooFewChecks } from './witnesses/least-checks.js';
 import { isOutcome, RULES, type Violation } from './witnesses/violation.js';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -105,10 +113,12 @@ const playMany = async (from: number, count: number): Promise<number> => {
   );
   for (const rule of unchecked)
     say(`rule ${rule} was never checked: its witness or its stories no longer reach it`);
+  const rare = series === 'plain' && from === 1 && played >= FIXED_SEEDS ? tooFewChecks(counts) : [];
+  rare.forEach(say);
   for (const report of failed.slice(0, MOST_EXPLAINED)) await explain(report);
   for (const { seed } of failed.slice(MOST_EXPLAINED)) say(`again: ${COMMAND} --seed ${seed} --trace`);
   say(`${played} stories, ${failed.length} failed, ${Math.round((Date.now() - startedAt) / 1000)} s`);
-  return failed.length === 0 && unchecked.length === 0 && played === count ? 0 : 1;
+  return failed.length === 0 && unchecked.length + rare.length === 0 && played === count ? 0 : 1;
 };
 
 /** The rules that only one series checks. */
