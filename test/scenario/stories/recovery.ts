@@ -77,11 +77,13 @@ export const recoveryScenarios = () =>
           flavor: { Cluster: 'shop' },
           properties: { Repair: { Grace: '2m' } },
         });
-        expect((await world.commit(workers)).Warnings).toEqual([]);
+        const defaultRole = expect.stringContaining('nodes with the default role');
+        expect((await world.commit(workers)).Warnings).toEqual([defaultRole]);
         await world.settle('workers', 1800);
         const typo = cattle('extra', 1, { plugin: 'swarm/worker', flavor: { Cluster: 'shpo' } });
         const { Warnings } = await world.api('Group.CommitGroup', { Spec: typo, Pretend: true });
         expect(Warnings).toEqual([
+          defaultRole,
           'no group manages the cluster "shpo", so its nodes wait to join it; did you mean "shop"?',
         ]);
         const old = idsOf(world);
