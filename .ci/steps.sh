@@ -139,13 +139,6 @@ on_node() {
   "${@:2}"
 }
 
-# Where new stories begin: elsewhere for each commit, and in the same place when a commit is checked again.
-first_new_seed() {
-  local commit
-  commit="$(git rev-parse HEAD 2>/dev/null)" || commit="$(date +%s)"
-  echo $((100000 + 16#${commit:0:7}))
-}
-
 # Waits for the background lanes, retries failed files and prints the summary. The exit code is 0 only when nothing failed.
 finish() {
   local lane failed
