@@ -29,6 +29,12 @@ describe('CONTRIBUTING.md', () => {
     expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
+  it('lists every npm script', () => {
+    const table = read('CONTRIBUTING.md').split('## Scripts')[1]?.split('\n## ')[0] ?? '';
+    const scripts = Object.keys(JSON.parse(read('package.json')).scripts);
+    expect(scripts.filter((name) => !table.includes(`\`${name}\``))).toEqual([]);
+  });
+
   it('fails the check when it names a missing path', () => {
     expect(
       pathsOf('see `lib/no/such.ts`, and lib/core').filter((path) => !existsSync(join(ROOT, path))),

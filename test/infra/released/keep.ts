@@ -1,10 +1,4 @@
-/**
- * Records a release for the tests that check later code against it. Run it in a checkout of the release, and add NAME to
- * `test/released/releases.ts`: `node --import tsx test/infra/released/keep.ts NAME && npx biome check --write test/infra/released`
- *
- * The types in `test/released/NAME` are recorded by hand: emit the declarations of `lib/index.ts`, `lib/plugin/index.ts` and
- * `lib/app/api-types.ts` without comments, bundle each with `rollup-plugin-dts`, and delete the `#private` lines.
- */
+/** Records a release for the tests that check later code against it. CONTRIBUTING.md has the steps, under "To make a release". */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
