@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { sourceFiles } from '../architecture/source-files.js';
+import { PROTOCOL, PROTOCOL_PAGES } from './protocol-pages.js';
 
 const MAX_PAGES = 42;
 const MAX_BYTES = 325_000;
@@ -14,5 +15,15 @@ describe('the manual outside docs/internals', () => {
 
   it(`has at most ${MAX_BYTES} bytes`, () => {
     expect(Buffer.byteLength(pages.map(({ text }) => text).join(''))).toBeLessThanOrEqual(MAX_BYTES);
+  });
+});
+
+describe('the protocol', () => {
+  it.each(PROTOCOL_PAGES)('has at most 25 KB in $path', ({ text }) => {
+    expect(Buffer.byteLength(text)).toBeLessThanOrEqual(25_000);
+  });
+
+  it('has less than 125 KB in all', () => {
+    expect(Buffer.byteLength(PROTOCOL)).toBeLessThan(125_000);
   });
 });
