@@ -1,4 +1,4 @@
-import { storedLines } from '../core/plan/status-lines.js';
+import { storedLines } from '../core/plan/report/status-lines.js';
 import type { RolloutStatus } from '../core/rollout.js';
 import { groupState, noticesOf, type StateFacts } from '../core/state/group-state.js';
 import { type MemberCounts, NO_MEMBERS } from '../core/state/member-counts.js';

@@ -3,6 +3,7 @@ import type { Backoff, Breaker, Shrinking, SpotFull } from './group/group-record
 import type { GroupStatus, Outage } from './group/group-status.js';
 import type { LaunchHold } from './group/launch-hold.js';
 import type { DestroyContext } from './group/order.js';
+import type { ZoneFailure } from './group/zone-failure.js';
 import type { Pace, Rollout } from './rollout.js';
 import type { Scaled } from './scaling/scaled.js';
 import type { Market } from './spec/group-spec.js';
@@ -11,7 +12,6 @@ import type { Problem } from './state/problem.js';
 import type { LineTag } from './state/status-line.js';
 import type { DeclaredVolume, VolumeShape } from './volumes/volume.js';
 import type { Wait } from './wait.js';
-import type { ZoneFailure } from './zones/zone-failure.js';
 
 /** One thing to do, and why, with numbers. */
 export type Action =

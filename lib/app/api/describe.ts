@@ -14,7 +14,7 @@ import { breakerLimit } from '../../core/plan/breaker.js';
 import { imageOf, typeOf } from '../../core/plan/launch/candidate.js';
 import { untriedImages } from '../../core/plan/launch/untried-images.js';
 import { refreshState } from '../../core/plan/refresh.js';
-import { otherLine, storedLines, withNewMembers } from '../../core/plan/status-lines.js';
+import { otherLine, storedLines, withNewMembers } from '../../core/plan/report/status-lines.js';
 import { splitWarmPool } from '../../core/plan/warm/split-warm-pool.js';
 import { effectiveAllocation } from '../../core/rollout/rollout-facts.js';
 import { isRolling } from '../../core/rollout.js';

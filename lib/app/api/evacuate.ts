@@ -14,7 +14,7 @@ import { isPresent } from '../../core/member/instance.js';
 import { asideText } from '../../core/member/set-aside.js';
 import { zoneOfPool } from '../../core/plan/launch/closed-pools.js';
 import { splitWarmPool } from '../../core/plan/warm/split-warm-pool.js';
-import { zonesLeft } from '../../core/plan/zones-left.js';
+import { zonesLeft } from '../../core/plan/zones/zones-left.js';
 import { groupState, storedFacts } from '../../core/state/group-state.js';
 import type { EvacuationView, Params, Result } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';

@@ -1,5 +1,5 @@
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { firstOf } from '../../core/plan/zones-left.js';
+import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { change } from '../../core/state/advice/step.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { FleetProblemView } from '../api-views.js';

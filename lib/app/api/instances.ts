@@ -6,7 +6,7 @@ import { classify } from '../../core/member/classify.js';
 import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
 import { retainedIds } from '../../core/member/retained.js';
 import { isUnaccounted } from '../../core/member/standing.js';
-import { firstOf } from '../../core/plan/zones-left.js';
+import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { admissionOf } from '../../core/revision/history.js';
 import { budgetOf } from '../../core/spec/amount.js';
 import { type Allocation, declaredSize, followsLoad } from '../../core/spec/group-spec.js';

@@ -7,7 +7,7 @@ import { isStaying } from '../../core/member/standing.js';
 import { breakerState } from '../../core/plan/breaker.js';
 import { heldBack } from '../../core/plan/holding.js';
 import { canStandIn, floorOfSilent, type SilentFacts } from '../../core/plan/remove/silent-members.js';
-import { zonesLeft } from '../../core/plan/zones-left.js';
+import { zonesLeft } from '../../core/plan/zones/zones-left.js';
 import { budgetOf } from '../../core/spec/amount.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';

@@ -9,7 +9,7 @@ import { lifecycle } from '../../core/group/lifecycle.js';
 import { rememberAtUnwatch } from '../../core/group/unwatch-memory.js';
 import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
 import { ABSENT_TO_GONE_MS } from '../../core/member/stale-reads.js';
-import { firstOf } from '../../core/plan/zones-left.js';
+import { firstOf } from '../../core/plan/zones/zones-left.js';
 import type { Plan } from '../../core/plan.js';
 import { steadyOf, triedOf } from '../../core/revision/record-evidence.js';
 import { backupLookAt } from './cluster/back-up.js';

@@ -10,8 +10,8 @@ import type {
 import { MAX_WOULD_DO } from '../../core/group/item-size.js';
 import { isPresent } from '../../core/member/instance.js';
 import { scheduledDigest } from '../../core/member/scheduled-event.js';
-import { undoneProblems } from '../../core/plan/find-problems.js';
-import { firstOf } from '../../core/plan/zones-left.js';
+import { undoneProblems } from '../../core/plan/report/find-problems.js';
+import { firstOf } from '../../core/plan/zones/zones-left.js';
 import type { Plan } from '../../core/plan.js';
 import { isRolling } from '../../core/rollout.js';
 import { withSample } from '../../core/scaling/cpu-load.js';

@@ -1,7 +1,7 @@
 import type { StateView } from '../../app/api-views.js';
 import type { AttentionEntry } from '../../app/fold-attention.js';
 import { stepsOf } from '../../app/problem-views.js';
-import { firstOf } from '../../core/plan/zones-left.js';
+import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import type { Context } from '../command.js';
 import type { Style } from './paint.js';

@@ -11,7 +11,7 @@ import type { Problem } from '../state/problem.js';
 import type { RolloutProgress } from '../state/rollout-progress.js';
 import type { LineTag } from '../state/status-line.js';
 import type { StoredWait } from '../state/stored-waits.js';
-import type { ZoneFailure } from '../zones/zone-failure.js';
+import type { ZoneFailure } from './zone-failure.js';
 
 /** The findings of the last pass. The stored attribute is flat, and the index that lists the groups includes it. */
 export interface GroupStatus

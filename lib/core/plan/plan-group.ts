@@ -14,30 +14,30 @@ import type { Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
 import { countMembers } from '../state/count-members.js';
 import { deferred, launchWait, quiet, type Wait } from '../wait.js';
-import { settlingWaits } from '../zones/settling-zone.js';
 import { churnedBy } from './churn/young-ends.js';
-import { countsOf, protectedSurplus, standingPets } from './divergence.js';
-import { findProblems, isEvacuating } from './find-problems.js';
 import { heldBack } from './holding.js';
 import { withClosedPools } from './launch/closed-pools.js';
 import { warmSource } from './launch/launch-revision.js';
 import { whyDuplicatesBlock, whyLaunchesAreBlocked } from './launch/never-listed.js';
 import { pausedForCapacity } from './launch/pause-for-capacity.js';
 import { planLaunches } from './launch/plan-launches.js';
-import { outageOf } from './patience.js';
 import { planVolumes } from './plan-volumes.js';
 import { ORDER_LOOK_MS, SLOW_LOOK_MS, setPolls } from './polls.js';
 import { heldWaits, withinLedger } from './postpone.js';
 import { refreshesNow } from './refresh.js';
 import { planRemovals, type Removals, WATCHED } from './remove/plan-removals.js';
 import { shrinkingNow, waitsForRunners } from './remove/shrinking.js';
+import { countsOf, protectedSurplus, standingPets } from './report/divergence.js';
+import { findProblems, isEvacuating } from './report/find-problems.js';
+import { outageOf } from './report/patience.js';
+import { reasonsOf } from './report/status-lines.js';
 import { onlyWaits, type Waiting, waitingOf } from './rollout-waiting.js';
 import { afterRemovals, type PartialPlan, type Situation, sizeOf } from './situation.js';
 import { situationOf } from './situation-of.js';
 import { spotStatus } from './spot/spot-markets.js';
-import { reasonsOf } from './status-lines.js';
 import { planWarm } from './warm/plan-warm.js';
 import { splitWarmPool } from './warm/split-warm-pool.js';
+import { settlingWaits } from './zones/settling-zone.js';
 
 /**
  * Decides the next step towards the spec; nothing else decides. It is pure, independent of the order of its input, and safe to call at

@@ -7,7 +7,6 @@ import { effectiveAllocation, type RolloutFacts } from '../rollout/rollout-facts
 import { isHeld, isPausedForCapacity, isRolling } from '../rollout.js';
 import { budgetOf } from '../spec/amount.js';
 import { declaredSize, type Revision } from '../spec/group-spec.js';
-import { failingZoneOf } from '../zones/failing-zone.js';
 import { breakerState } from './breaker.js';
 import { churnOf } from './churn/churn.js';
 import { candidatesOf } from './launch/candidate.js';
@@ -17,7 +16,8 @@ import { recordBoots } from './launch/record-boots.js';
 import { triedImagesAfter } from './launch/untried-images.js';
 import type { Roll, Situation } from './situation.js';
 import { withReclaimedBoots } from './spot/reclaimed-boots.js';
-import { zonesLeft } from './zones-left.js';
+import { failingZoneOf } from './zones/failing-zone.js';
+import { zonesLeft } from './zones/zones-left.js';
 
 /** Computes the input of all parts of a plan, once, after the rollout has been advanced. */
 export const situationOf = (

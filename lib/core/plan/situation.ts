@@ -11,10 +11,10 @@ import type { Scaled } from '../scaling/scaled.js';
 import type { Budget } from '../spec/amount.js';
 import { type Allocation, declaredSize, type GroupSpec, type Revision } from '../spec/group-spec.js';
 import type { Wait } from '../wait.js';
-import type { FailingZone } from '../zones/failing-zone.js';
 import type { BreakerState } from './breaker.js';
 import type { Churn } from './churn/churn-state.js';
-import type { ZonesLeft } from './zones-left.js';
+import type { FailingZone } from './zones/failing-zone.js';
+import type { ZonesLeft } from './zones/zones-left.js';
 
 /** The input of all parts of a plan: one group, classified once. */
 export interface Situation {

@@ -130,7 +130,7 @@ export const LEADER_MUTANTS: readonly LeaderMutant[] = [
   },
   {
     name: 'take bad data for a bad launch',
-    file: 'lib/core/plan/data-problems.ts',
+    file: 'lib/core/plan/report/data-problems.ts',
     find: 'failures.length < 2',
     replace: 'true',
     rule: 'bad data',
@@ -139,7 +139,7 @@ export const LEADER_MUTANTS: readonly LeaderMutant[] = [
   },
   {
     name: 'blame a volume for one failed instance',
-    file: 'lib/core/plan/data-problems.ts',
+    file: 'lib/core/plan/report/data-problems.ts',
     find: 'failures.length < 2',
     replace: 'false',
     rule: 'bad data',

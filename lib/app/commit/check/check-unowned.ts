@@ -1,6 +1,6 @@
 import { parseListing } from '../../../core/member/plugin-listing.js';
 import { GROUP_TAG, STACK_TAG } from '../../../core/member/tags.js';
-import { firstOf } from '../../../core/plan/zones-left.js';
+import { firstOf } from '../../../core/plan/zones/zones-left.js';
 import { instancePluginOf } from '../../../core/spec/instance-plugin.js';
 import { plural } from '../../../core/text/plural.js';
 import { isNoAnswer } from '../../health/start-command.js';

@@ -2,7 +2,7 @@ import type { Issue } from '../../../core/base/issue.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
 import { isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
 import { shapeText } from '../../../core/plan/plan-volumes.js';
-import { firstOf } from '../../../core/plan/zones-left.js';
+import { firstOf } from '../../../core/plan/zones/zones-left.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { dollars } from '../../../core/spec/markets.js';
 import { plural } from '../../../core/text/plural.js';

@@ -5,7 +5,7 @@ import type { Problem } from '../../state/problem.js';
 import { type Blocker, deferred } from '../../wait.js';
 import { inBucket, type Situation, sizeOf } from '../situation.js';
 import { inMarket, spotFullNow } from '../spot/spot-markets.js';
-import { evacuationEnd } from '../zones-left.js';
+import { evacuationEnd } from '../zones/zones-left.js';
 import { candidatesOf, typeOf } from './candidate.js';
 import { failureCount, failuresOf, holdsOn, openPools } from './holds.js';
 import { failedLaunches } from './launch-backoff.js';

@@ -4,7 +4,7 @@ import type { Observation } from '../../group/observation.js';
 import { type InstanceDescription, type InstanceRecord, providerOf } from '../../member/instance.js';
 import { isNeverListed } from '../../member/standing.js';
 import { type Blocker, blocked } from '../../wait.js';
-import { firstOf } from '../zones-left.js';
+import { firstOf } from '../zones/zones-left.js';
 
 /**
  * Why the group may launch nothing: EC2 has never listed an instance that is older than any read, so further ones would probably run

@@ -9,7 +9,7 @@ import { retriedUntil, transientRefusal } from '../launch/holds.js';
 import { successorBlocker } from '../launch/successors.js';
 import { isReplacedOnVolumes } from '../leader-quorum.js';
 import { type Situation, sizeOf } from '../situation.js';
-import { evacuationEnd } from '../zones-left.js';
+import { evacuationEnd } from '../zones/zones-left.js';
 import { keptForLaunch } from './launch-check.js';
 import { isFailedCanary } from './past-breaker.js';
 import { keptToRejoin } from './rejoining.js';

@@ -5,7 +5,7 @@ import { keptMembers } from '../kept-members.js';
 import { quorumKeeper } from '../quorum.js';
 import { addReplacement, type Replacements } from '../replacements.js';
 import { type PartialPlan, type Situation, staying } from '../situation.js';
-import { firstOf } from '../zones-left.js';
+import { firstOf } from '../zones/zones-left.js';
 import { CAUSES } from './causes.js';
 import { applying, CHECKS, GATES } from './guards.js';
 import { healthyPlaces } from './healthy-places.js';

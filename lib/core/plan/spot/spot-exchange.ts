@@ -16,7 +16,7 @@ import { scaleInStep } from '../remove/scale-in-pace.js';
 import { waitsForRunners } from '../remove/shrinking.js';
 import type { Situation } from '../situation.js';
 import { inBucket, sizeOf, staying } from '../situation.js';
-import { evacuationEnd } from '../zones-left.js';
+import { evacuationEnd } from '../zones/zones-left.js';
 import { advisedMembers } from './advice-brake.js';
 import { inMarket, marketOf, marketsThere, spotFullNow } from './spot-markets.js';
 

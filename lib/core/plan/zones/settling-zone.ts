@@ -1,7 +1,7 @@
-import type { InstanceId, Instant } from '../base/ids.js';
-import { instantOf, type Now, reached } from '../base/plan-clock.js';
-import { deferred, type Wait, wait } from '../wait.js';
-import type { ZoneFailure } from './zone-failure.js';
+import type { InstanceId, Instant } from '../../base/ids.js';
+import { instantOf, type Now, reached } from '../../base/plan-clock.js';
+import type { ZoneFailure } from '../../group/zone-failure.js';
+import { deferred, type Wait, wait } from '../../wait.js';
 
 /** Recovered members keep their stand-ins until their zone has been stable for this long. */
 const STABLE_MS = 15 * 60_000;

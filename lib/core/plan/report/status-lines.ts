@@ -1,20 +1,20 @@
-import type { StatusReport } from '../group/group-status.js';
-import type { Classified } from '../member/classify.js';
-import { providerOf } from '../member/instance.js';
-import { memberStatus } from '../member/member-status.js';
-import { asideInStatus, asideText, asideWord } from '../member/set-aside.js';
-import type { Counts, Plan } from '../plan.js';
-import { isHeld, isRolling } from '../rollout.js';
-import type { MemberStatus } from '../state/member-counts.js';
-import type { StatusLine } from '../state/status-line.js';
-import { tagOfEarlierLine } from '../text/earlier-messages.js';
-import type { Wait } from '../wait.js';
+import type { StatusReport } from '../../group/group-status.js';
+import type { Classified } from '../../member/classify.js';
+import { providerOf } from '../../member/instance.js';
+import { memberStatus } from '../../member/member-status.js';
+import { asideInStatus, asideText, asideWord } from '../../member/set-aside.js';
+import type { Counts, Plan } from '../../plan.js';
+import { isHeld, isRolling } from '../../rollout.js';
+import type { MemberStatus } from '../../state/member-counts.js';
+import type { StatusLine } from '../../state/status-line.js';
+import { tagOfEarlierLine } from '../../text/earlier-messages.js';
+import type { Wait } from '../../wait.js';
+import { quorumUnavailable } from '../quorum.js';
+import { retainedProblem } from '../remove/retention-limit.js';
+import { inBucket, launchOrders, onOrder, type Situation, sizeOf, staying } from '../situation.js';
+import { adviceLine } from '../spot/advice-brake.js';
+import { evacuationLines, firstOf } from '../zones/zones-left.js';
 import { emptyPlaces, unaccounted } from './divergence.js';
-import { quorumUnavailable } from './quorum.js';
-import { retainedProblem } from './remove/retention-limit.js';
-import { inBucket, launchOrders, onOrder, type Situation, sizeOf, staying } from './situation.js';
-import { adviceLine } from './spot/advice-brake.js';
-import { evacuationLines, firstOf } from './zones-left.js';
 
 /** The differences from the spec, as lines for the status; empty when there are none. */
 export const reasonsOf = (

@@ -1,12 +1,12 @@
 /** The limits of patience that no single member's grace covers (docs/internals/protocol/replacement.md#the-groups-clock). */
 
-import type { Outage } from '../group/group-status.js';
-import { hasDoneJob } from '../member/standing.js';
-import { isRolling } from '../rollout.js';
-import type { Problem } from '../state/problem.js';
+import type { Outage } from '../../group/group-status.js';
+import { hasDoneJob } from '../../member/standing.js';
+import { isRolling } from '../../rollout.js';
+import type { Problem } from '../../state/problem.js';
+import { subnetNote } from '../launch/silent-subnets.js';
+import { type Situation, sizeOf } from '../situation.js';
 import { standingPets } from './divergence.js';
-import { subnetNote } from './launch/silent-subnets.js';
-import { type Situation, sizeOf } from './situation.js';
 
 /** Since when the group has had no healthy member. Launches do not restart this clock; a runner's finished job does. */
 export const outageOf = (situation: Situation): Outage | undefined => {

@@ -1,13 +1,13 @@
-import type { Classified } from '../member/classify.js';
-import { bootingSince, isFromWarmPool, isNeverListed, isUnaccounted } from '../member/standing.js';
-import type { Counts } from '../plan.js';
-import { isHeld, isRolling } from '../rollout.js';
-import { declaredSize } from '../spec/group-spec.js';
-import type { MemberCounts } from '../state/member-counts.js';
-import { keptMembers } from './kept-members.js';
-import { duplicatesIn } from './launch/never-listed.js';
-import { hasDeclaredPlace, inBucket, launchOrders, type Situation, sizeOf, staying } from './situation.js';
-import { isExchanging } from './spot/spot-exchange.js';
+import type { Classified } from '../../member/classify.js';
+import { bootingSince, isFromWarmPool, isNeverListed, isUnaccounted } from '../../member/standing.js';
+import type { Counts } from '../../plan.js';
+import { isHeld, isRolling } from '../../rollout.js';
+import { declaredSize } from '../../spec/group-spec.js';
+import type { MemberCounts } from '../../state/member-counts.js';
+import { keptMembers } from '../kept-members.js';
+import { duplicatesIn } from '../launch/never-listed.js';
+import { hasDeclaredPlace, inBucket, launchOrders, type Situation, sizeOf, staying } from '../situation.js';
+import { isExchanging } from '../spot/spot-exchange.js';
 
 /** Compares the members with the spec. A difference that a rollout explains is no divergence: the rollout has its own alarm. */
 export const countsOf = (situation: Situation, { instances, healthy, upToDate }: MemberCounts): Counts => {

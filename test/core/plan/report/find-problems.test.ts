@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NO_BACKOFF } from '../../../lib/core/plan/launch/launch-backoff.js';
+import { NO_BACKOFF } from '../../../../lib/core/plan/launch/launch-backoff.js';
 import {
   booting,
   groupOf,
@@ -9,7 +9,7 @@ import {
   plan,
   unhealthy,
   unknown,
-} from '../../support/planner-samples.js';
+} from '../../../support/planner-samples.js';
 
 const names = (...given: Parameters<typeof plan>) => plan(...given).problems.map(({ name }) => name);
 

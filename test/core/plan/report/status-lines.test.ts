@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { linesOf, reasonsView } from '../../../lib/app/state-views.js';
-import { storedLines } from '../../../lib/core/plan/status-lines.js';
+import { linesOf, reasonsView } from '../../../../lib/app/state-views.js';
+import { storedLines } from '../../../../lib/core/plan/report/status-lines.js';
 
 it('takes the kind of a line from its tag, whatever its text, in the status and in the API', () => {
   const lines = storedLines({ reasons: ['breaker open: reworded'], reasonTags: [{ kind: 'rollout' }] });

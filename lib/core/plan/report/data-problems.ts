@@ -1,12 +1,18 @@
-import { oldDataText } from '../cluster/old-data.js';
-import { copyLateAt } from '../member/copy.js';
+import { oldDataText } from '../../cluster/old-data.js';
+import { copyLateAt } from '../../member/copy.js';
 /** Problems of the data on members' volumes. They are only reported, and change no repair. */
 
-import type { Classified } from '../member/classify.js';
-import { type InstanceRecord, isPresent, lackedKmsKey, stopCause, wasHealthy } from '../member/instance.js';
-import { findingOf } from '../state/lasting-problems.js';
-import type { Problem } from '../state/problem.js';
-import { inBucket, type Situation, sizeOf } from './situation.js';
+import type { Classified } from '../../member/classify.js';
+import {
+  type InstanceRecord,
+  isPresent,
+  lackedKmsKey,
+  stopCause,
+  wasHealthy,
+} from '../../member/instance.js';
+import { findingOf } from '../../state/lasting-problems.js';
+import type { Problem } from '../../state/problem.js';
+import { inBucket, type Situation, sizeOf } from '../situation.js';
 
 const ALONE_MS = 300_000;
 

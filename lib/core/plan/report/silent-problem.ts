@@ -1,10 +1,10 @@
-import { runsOn } from '../cluster/cluster.js';
-import type { Classified } from '../member/classify.js';
-import type { Cause } from '../state/cause.js';
-import type { Problem } from '../state/problem.js';
-import { subnetNote } from './launch/silent-subnets.js';
-import { floorOfSilent, isSilent, lacksMajority, whyNoSuccessor } from './remove/silent-members.js';
-import type { Situation } from './situation.js';
+import { runsOn } from '../../cluster/cluster.js';
+import type { Classified } from '../../member/classify.js';
+import type { Cause } from '../../state/cause.js';
+import type { Problem } from '../../state/problem.js';
+import { subnetNote } from '../launch/silent-subnets.js';
+import { floorOfSilent, isSilent, lacksMajority, whyNoSuccessor } from '../remove/silent-members.js';
+import type { Situation } from '../situation.js';
 
 /** Reports silent members, with a cause whose steps can work and cost no quorum a live voter. */
 export const healthUnknown = (situation: Situation): Problem | undefined => {

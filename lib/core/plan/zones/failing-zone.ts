@@ -1,15 +1,15 @@
-import type { InstanceId } from '../base/ids.js';
-import { instantOf, type Now, reached } from '../base/plan-clock.js';
-import type { GroupRecord } from '../group/group-record.js';
-import type { Classified } from '../member/classify.js';
-import { isStaying } from '../member/standing.js';
-import { candidatesOf } from '../plan/launch/candidate.js';
-import { zoneOfPool } from '../plan/launch/closed-pools.js';
-import { openPools } from '../plan/launch/holds.js';
-import { declaredSize, type Pool, type Revision } from '../spec/group-spec.js';
+import type { InstanceId } from '../../base/ids.js';
+import { instantOf, type Now, reached } from '../../base/plan-clock.js';
+import type { GroupRecord } from '../../group/group-record.js';
+import type { ZoneFailure } from '../../group/zone-failure.js';
+import type { Classified } from '../../member/classify.js';
+import { isStaying } from '../../member/standing.js';
+import { declaredSize, type Pool, type Revision } from '../../spec/group-spec.js';
+import { candidatesOf } from '../launch/candidate.js';
+import { zoneOfPool } from '../launch/closed-pools.js';
+import { openPools } from '../launch/holds.js';
 import { findFailingZone, isFailing, wasChecked } from './find-failing-zone.js';
 import { stillSettling } from './settling-zone.js';
-import type { ZoneFailure } from './zone-failure.js';
 
 /** Launches avoid a zone for this long after its last failed member was removed, as they avoid any candidate that has failed. */
 export const AVOIDED_MS = 3_600_000;

@@ -1,8 +1,8 @@
-import { EVACUATED_FOR_MS } from '../group/evacuation.js';
-import type { Situation } from '../plan/situation.js';
-import { firstOf, zonesLeft } from '../plan/zones-left.js';
-import type { Problem } from '../state/problem.js';
+import { EVACUATED_FOR_MS } from '../../group/evacuation.js';
+import type { Problem } from '../../state/problem.js';
+import type { Situation } from '../situation.js';
 import { AVOIDED_MS } from './failing-zone.js';
+import { firstOf, zonesLeft } from './zones-left.js';
 
 /** Names the zone that the group's failures share, and afterwards the zone that its launches avoid. */
 export const zoneProblem = (situation: Situation): Problem | undefined => {

@@ -1,16 +1,16 @@
-import type { InstanceId, Instant } from '../base/ids.js';
-import { isIpv4 } from '../base/ip-range.js';
-import type { Now } from '../base/plan-clock.js';
-import { canLoseMember } from '../cluster/quorum-rule.js';
-import { type Evacuation, evacuationsNow, evacuationText } from '../group/evacuation.js';
-import type { GroupRecord } from '../group/group-record.js';
-import type { Classified } from '../member/classify.js';
-import type { InstanceRecord } from '../member/instance.js';
-import { asideText } from '../member/set-aside.js';
-import { isStaying } from '../member/standing.js';
-import type { Revision } from '../spec/group-spec.js';
-import { zoneOfPool } from './launch/closed-pools.js';
-import { poolsForSlot } from './placement.js';
+import type { InstanceId, Instant } from '../../base/ids.js';
+import { isIpv4 } from '../../base/ip-range.js';
+import type { Now } from '../../base/plan-clock.js';
+import { canLoseMember } from '../../cluster/quorum-rule.js';
+import { type Evacuation, evacuationsNow, evacuationText } from '../../group/evacuation.js';
+import type { GroupRecord } from '../../group/group-record.js';
+import type { Classified } from '../../member/classify.js';
+import type { InstanceRecord } from '../../member/instance.js';
+import { asideText } from '../../member/set-aside.js';
+import { isStaying } from '../../member/standing.js';
+import type { Revision } from '../../spec/group-spec.js';
+import { zoneOfPool } from '../launch/closed-pools.js';
+import { poolsForSlot } from '../placement.js';
 
 /** The effect of evacuated zones on the members of a group. */
 export interface ZonesLeft {

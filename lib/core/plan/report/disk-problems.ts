@@ -1,8 +1,8 @@
-import { DISK_STATES, type DiskFault } from '../cluster/disk-fault.js';
-import type { OldData } from '../cluster/old-data.js';
-import { instancePluginOf } from '../spec/instance-plugin.js';
-import type { Problem } from '../state/problem.js';
-import { type Situation, staying } from './situation.js';
+import { DISK_STATES, type DiskFault } from '../../cluster/disk-fault.js';
+import type { OldData } from '../../cluster/old-data.js';
+import { instancePluginOf } from '../../spec/instance-plugin.js';
+import type { Problem } from '../../state/problem.js';
+import { type Situation, staying } from '../situation.js';
 
 const WORDS: Readonly<Record<DiskFault['state'], string>> = {
   'read-only': 'is read-only',
