@@ -18,3 +18,6 @@ export interface LeaderRule {
 /** Whether a cluster of this size stays available while one member is replaced. */
 export const canLoseMember = ({ majorityOf, leader }: QuorumRule, size = majorityOf): boolean =>
   size > (leader?.keep ?? 2);
+
+/** Members that must stay reachable: more than half of the member list. */
+export const majorityOf = (listed: number): number => Math.floor(listed / 2) + 1;

@@ -287,3 +287,5 @@ export interface GroupRecord extends UnwatchMemory {
 
 /** A time that no group reaches: 9999-12-31. */
 export const FAR_AWAY: Instant = 253_402_214_400_000;
+
+export const NO_BACKOFF: Backoff = { failures: 0, notBefore: 0, lastAt: 0, reason: '' };

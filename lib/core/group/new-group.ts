@@ -1,6 +1,6 @@
 import type { GroupId, Instant } from '../base/ids.js';
-import { NO_BACKOFF } from '../plan/launch/launch-backoff.js';
 import type { CommittedRevision, GroupRecord } from './group-record.js';
+import { NO_BACKOFF } from './group-record.js';
 
 /** The version of the items that this code writes; newer ones are refused. */
 export const SCHEMA_VERSION = 1;

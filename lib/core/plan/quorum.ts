@@ -1,5 +1,6 @@
 import { type ClusterMember, runsOn } from '../cluster/cluster.js';
 import { confirmationTime } from '../cluster/quorum-history.js';
+import { majorityOf } from '../cluster/quorum-rule.js';
 import { terminatesInstance } from '../group/order.js';
 import type { Classified } from '../member/classify.js';
 import type { Revision } from '../spec/group-spec.js';
@@ -7,9 +8,6 @@ import { isReturning, returningPlaces } from '../volumes/returning.js';
 import { type Blocker, blocked, deferred } from '../wait.js';
 import { isReplacedOnVolumes, leaderRefusal } from './leader-quorum.js';
 import type { Situation } from './situation.js';
-
-/** Members that must stay reachable: more than half of the member list. */
-export const majorityOf = (listed: number): number => Math.floor(listed / 2) + 1;
 
 /** Decides whether members of a quorum may be removed, and tracks the removals of one plan. */
 export interface QuorumKeeper {

@@ -1,10 +1,10 @@
 import type { Instant } from '../base/ids.js';
 import type { ClusterView } from '../cluster/cluster.js';
+import { majorityOf } from '../cluster/quorum-rule.js';
 import type { GroupRecord } from '../group/group-record.js';
 import { type InstanceRecord, isOff, isPresent, wasHealthy } from '../member/instance.js';
 import { serviceOf } from '../member/standing.js';
 import { poolsForPet } from '../plan/launch/successors.js';
-import { majorityOf } from '../plan/quorum.js';
 import { declaredSize, type Revision } from '../spec/group-spec.js';
 import { placesWithData } from '../volumes/returning.js';
 import type { Cause } from './cause.js';

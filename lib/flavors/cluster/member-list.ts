@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { isIpv4 } from '../../core/base/ip-range.js';
 import type { ClusterMember } from '../../core/cluster/cluster.js';
-import { majorityOf } from '../../core/plan/quorum.js';
+import { majorityOf } from '../../core/cluster/quorum-rule.js';
 import { pathText } from '../../core/text/issue-path.js';
 
 /** The parsed output of `Members`. `claimsQuorum`: the list cannot be used, but the member may well have a quorum. `leaders`: it names several. */

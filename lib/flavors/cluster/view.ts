@@ -1,7 +1,7 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { ClusterMember, ClusterView } from '../../core/cluster/cluster.js';
+import { majorityOf } from '../../core/cluster/quorum-rule.js';
 import type { CopyState } from '../../core/member/instance.js';
-import { majorityOf } from '../../core/plan/quorum.js';
 import { type Answer, mayCopy, stateOf, usableLists } from './answers.js';
 
 /** The cluster's state by its members' answers, and the waiting member that may start next. */

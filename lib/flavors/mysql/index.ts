@@ -1,7 +1,7 @@
 import { isIpv4 } from '../../core/base/ip-range.js';
 import type { Issue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
-import { majorityOf } from '../../core/plan/quorum.js';
+import { majorityOf } from '../../core/cluster/quorum-rule.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';

@@ -1,4 +1,4 @@
-import { majorityOf } from '../../core/plan/quorum.js';
+import { majorityOf } from '../../core/cluster/quorum-rule.js';
 import type { NodeOutput } from '../../ports/flavor.js';
 import type { Said } from './answer.js';
 

@@ -1,5 +1,5 @@
 import type { Json } from '../../core/base/json.js';
-import { majorityOf } from '../../core/plan/quorum.js';
+import { majorityOf } from '../../core/cluster/quorum-rule.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorContext } from '../../ports/flavor.js';
 import { backups } from './backup.js';

@@ -1,7 +1,7 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import type { ClusterMember, ClusterView } from '../../core/cluster/cluster.js';
+import { majorityOf } from '../../core/cluster/quorum-rule.js';
 import type { HealthReport } from '../../core/member/instance.js';
-import { majorityOf } from '../../core/plan/quorum.js';
 import type { FlavorMember, NodeOutput, ProbeAnswer } from '../../ports/flavor.js';
 import { CANNOT_SAY } from '../node/boot-script.js';
 import { isServing, type Look, type Mode, readLook, type Server, serves } from './look.js';

@@ -2,11 +2,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { type ClusterMember, type ClusterView, ghostsOf } from '../../../lib/core/cluster/cluster.js';
+import { majorityOf } from '../../../lib/core/cluster/quorum-rule.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { MemberRemovalFailure } from '../../../lib/core/group/group-status.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
-import { majorityOf } from '../../../lib/core/plan/quorum.js';
 import {
   booting,
   type Declared,

@@ -3,9 +3,8 @@
 import { limitsInForce } from '../../../lib/app/window/limits-in-force.js';
 import { maintenanceState } from '../../../lib/app/window/maintenance.js';
 import type { Instant } from '../../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import { FAR_AWAY, type GroupRecord, NO_BACKOFF } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';
-import { NO_BACKOFF } from '../../../lib/core/plan/launch/launch-backoff.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import { isRolling } from '../../../lib/core/rollout.js';

@@ -1,13 +1,12 @@
 import type { ConfigHash, Instant } from '../../base/ids.js';
 import { type Now, reached } from '../../base/plan-clock.js';
 import type { Backoff, GroupRecord } from '../../group/group-record.js';
+import { NO_BACKOFF } from '../../group/group-record.js';
 import type { Revision } from '../../spec/group-spec.js';
 import { failureKey } from './candidate.js';
 
 const FIRST_DELAY_MS = 15_000;
 const LONGEST_DELAY_MS = 15 * 60_000;
-
-export const NO_BACKOFF: Backoff = { failures: 0, notBefore: 0, lastAt: 0, reason: '' };
 
 /** The delay doubles with each failure, from 15 s up to 15 minutes. */
 export const retryDelay = (failures: number): number =>

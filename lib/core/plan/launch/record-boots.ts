@@ -1,6 +1,7 @@
 import type { InstanceId, Instant } from '../../base/ids.js';
 import type { PlanClock } from '../../base/plan-clock.js';
 import type { Backoff, GroupRecord } from '../../group/group-record.js';
+import { NO_BACKOFF } from '../../group/group-record.js';
 import type { LaunchHold } from '../../group/launch-hold.js';
 import type { Classified } from '../../member/classify.js';
 import { lackedKmsKey, stateReasonText, stopCause } from '../../member/instance.js';
@@ -10,7 +11,7 @@ import type { Cause } from '../../state/cause.js';
 import { causeOutsideConfig } from '../../state/cause-outside-config.js';
 import { candidateNote, failureKey, imageOf, placeOf, runs } from './candidate.js';
 import { afterSuccess, type FailureHold, failuresOf, isSameScope, withHolds } from './holds.js';
-import { backoffOf, failedAgain, isSinceFailure, NO_BACKOFF } from './launch-backoff.js';
+import { backoffOf, failedAgain, isSinceFailure } from './launch-backoff.js';
 import { imagesOf } from './untried-images.js';
 
 interface Boots {

@@ -2,6 +2,7 @@ import type { Refusal } from '../../base/errors.js';
 import type { Instant } from '../../base/ids.js';
 import { reached } from '../../base/plan-clock.js';
 import type { GroupRecord } from '../../group/group-record.js';
+import { NO_BACKOFF } from '../../group/group-record.js';
 import type { LaunchHold } from '../../group/launch-hold.js';
 import { type LaunchOrder, launchesOutdated } from '../../group/order.js';
 import type { InstanceRecord } from '../../member/instance.js';
@@ -18,7 +19,7 @@ import {
   TRANSIENT_RETRY_MS,
   withHolds,
 } from './holds.js';
-import { backoffOf, failedAgain, NO_BACKOFF, retryDelay } from './launch-backoff.js';
+import { backoffOf, failedAgain, retryDelay } from './launch-backoff.js';
 import { refusalCause } from './refusal-cause.js';
 import { poolsForPet } from './successors.js';
 

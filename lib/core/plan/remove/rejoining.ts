@@ -1,9 +1,9 @@
 import type { Instant } from '../../base/ids.js';
+import { majorityOf } from '../../cluster/quorum-rule.js';
 import { failingSince } from '../../member/apply-health.js';
 import type { Classified } from '../../member/classify.js';
 import { wasHealthy } from '../../member/instance.js';
 import { type Blocker, deferred } from '../../wait.js';
-import { majorityOf } from '../quorum.js';
 import { inBucket, type Situation } from '../situation.js';
 
 /**

@@ -3,11 +3,11 @@
  * members replaced, each would count as a missing place against the others, and all would wait for ever.
  */
 
+import { majorityOf } from '../../cluster/quorum-rule.js';
 import type { Classified } from '../../member/classify.js';
 import { candidatesOf } from '../launch/candidate.js';
 import { openPools } from '../launch/holds.js';
 import { poolsForPet, type SuccessorFacts, successorBlocker } from '../launch/successors.js';
-import { majorityOf } from '../quorum.js';
 import { type Situation, sizeOf, staying } from '../situation.js';
 import type { Floor } from './removal.js';
 

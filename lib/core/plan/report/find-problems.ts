@@ -1,3 +1,4 @@
+import { majorityOf } from '../../cluster/quorum-rule.js';
 import type { Classified } from '../../member/classify.js';
 import { providerOf } from '../../member/instance.js';
 import { isNeverListed, isStaying, isUnaccounted } from '../../member/standing.js';
@@ -8,7 +9,6 @@ import { addressKey } from '../launch/address-holder.js';
 import { launchesFailing, launchOptionFailing } from '../launch/launch-problems.js';
 import { duplicatesIn } from '../launch/never-listed.js';
 import { volumeChangeRefused } from '../plan-volumes.js';
-import { majorityOf } from '../quorum.js';
 import { cannotReplace } from '../remove/launch-check.js';
 import { retainedProblem } from '../remove/retention-limit.js';
 import { inBucket, launchOrders, type Situation, sizeOf, staying } from '../situation.js';

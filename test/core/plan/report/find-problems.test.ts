@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NO_BACKOFF } from '../../../../lib/core/plan/launch/launch-backoff.js';
+import { NO_BACKOFF } from '../../../../lib/core/group/group-record.js';
 import {
   booting,
   groupOf,
