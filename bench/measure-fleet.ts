@@ -1,5 +1,5 @@
 import type { SpecDocument } from '../lib/app/api-types.js';
-import { attentionOf } from '../lib/app/attention.js';
+import { attentionOf } from '../lib/app/views/attention.js';
 import type { JsonObject } from '../lib/core/base/json.js';
 import { type Models, models } from '../lib/local/models/index.js';
 import { freshBundles } from './bundles.js';

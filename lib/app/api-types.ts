@@ -15,10 +15,10 @@ import type {
   RevisionView,
   SizeHistory,
   VolumeView,
-} from './api-views.js';
-import type { ClusterReport, SurvivorView } from './cluster-report.js';
+} from './views/api-views.js';
+import type { ClusterReport, SurvivorView } from './views/cluster-report.js';
 
-export type * from './api-views.js';
+export type * from './views/api-views.js';
 
 /**
  * The group API: JSON-RPC 2.0, with results in PascalCase like the config. Methods that write take a `RequestId`: a repeated ID

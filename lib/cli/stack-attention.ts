@@ -1,5 +1,5 @@
 import type { EvacuationView } from '../app/api-types.js';
-import type { AttentionItem } from '../app/attention.js';
+import type { AttentionItem } from '../app/views/attention.js';
 import { Failure } from './failure.js';
 import type { Target } from './target/target.js';
 

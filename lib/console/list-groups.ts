@@ -1,6 +1,6 @@
 import type { EvacuationView, FleetProblemView, GroupLine } from '../app/api-types.js';
-import { attentionOf, byUrgency } from '../app/attention.js';
-import { foldAttention } from '../app/fold-attention.js';
+import { attentionOf, byUrgency } from '../app/views/attention.js';
+import { foldAttention } from '../app/views/fold-attention.js';
 import { Failure } from '../cli/failure.js';
 import { evacuationsOf, unreachableItem } from '../cli/stack-attention.js';
 import { addressProblem, type Where } from '../cli/target/address-steps.js';

@@ -4,11 +4,11 @@ import type {
   RolloutView as Rollout,
   SizeHistory,
 } from '../app/api-types.js';
-import { problemItems } from '../app/attention.js';
-import type { ClusterReport } from '../app/cluster-report.js';
-import { foldAttention } from '../app/fold-attention.js';
-import { linesOf, stateOf } from '../app/state-views.js';
-import { shownWaits } from '../app/wait-views.js';
+import { problemItems } from '../app/views/attention.js';
+import type { ClusterReport } from '../app/views/cluster-report.js';
+import { foldAttention } from '../app/views/fold-attention.js';
+import { linesOf, stateOf } from '../app/views/state-views.js';
+import { shownWaits } from '../app/views/wait-views.js';
 import type { ProblemName } from '../core/state/problem.js';
 import type { StatusLine } from '../core/state/status-line.js';
 import { repeats } from '../core/text/repeats.js';

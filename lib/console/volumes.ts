@@ -1,5 +1,5 @@
 import type { GroupView, VolumeView } from '../app/api-types.js';
-import { linesOf } from '../app/state-views.js';
+import { linesOf } from '../app/views/state-views.js';
 import { Failure } from '../cli/failure.js';
 import type { Target } from '../cli/target/target.js';
 import type { StatusLine } from '../core/state/status-line.js';

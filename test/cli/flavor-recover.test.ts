@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterReport, SurvivorView } from '../../lib/app/cluster-report.js';
+import type { ClusterReport, SurvivorView } from '../../lib/app/views/cluster-report.js';
 import { groupLine, groupView, instanceView } from './views.js';
 import { type Answers, ApiError, documentOf, type Given, run, widest } from './world.js';
 

@@ -1,7 +1,7 @@
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { FleetProblemView } from '../api-views.js';
 import { failureProblems } from '../failures/failure-problems.js';
 import type { Runtime } from '../runtime.js';
+import type { FleetProblemView } from '../views/api-views.js';
 import { foreignNotices } from './foreign-notices.js';
 import { healthAgeProblems } from './health-age-problems.js';
 import { uploadProblems } from './upload-problems.js';

@@ -2,9 +2,9 @@ import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
 import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { change } from '../../core/state/advice/step.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { FleetProblemView } from '../api-views.js';
-import { stepView } from '../problem-views.js';
 import type { Runtime } from '../runtime.js';
+import type { FleetProblemView } from '../views/api-views.js';
+import { stepView } from '../views/problem-views.js';
 
 const MOST_NAMED = 5;
 

@@ -1,7 +1,7 @@
 import type { Instant } from '../../core/base/ids.js';
 import { freezeInForce, isObserved } from '../../core/group/freeze.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import type { FreezeView } from '../api-views.js';
+import type { FreezeView } from '../views/api-views.js';
 import { iso } from './iso.js';
 
 export const freezeView = (

@@ -2,9 +2,9 @@ import type { GroupId } from '../../core/base/ids.js';
 import { type CheckLog, HEALTH_SOURCES, type HealthSource } from '../../core/group/check-log.js';
 import { change, inspect, type Step } from '../../core/state/advice/step.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { FleetProblemView } from '../api-views.js';
-import { commandsOf, stepView } from '../problem-views.js';
 import type { Runtime } from '../runtime.js';
+import type { FleetProblemView } from '../views/api-views.js';
+import { commandsOf, stepView } from '../views/problem-views.js';
 import { iso } from './iso.js';
 
 const NAMES: Readonly<Record<HealthSource, string>> = {

@@ -8,7 +8,7 @@ import { retainedIds } from '../../core/member/retained.js';
 import type { Params, Result } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { volumesLeftBehind } from '../volume-views.js';
+import { volumesLeftBehind } from '../views/volume-views.js';
 import { command, fleetCommand, isRepeatedOnFleet, orAnswered } from './command.js';
 import { knownGroup, requireWatched, watchedGroup } from './require-group.js';
 

@@ -13,7 +13,7 @@ import type { ByView, GroupLine, Params, Result, RevisionView } from '../api-typ
 import { loadRevision } from '../load-revision.js';
 import { readRollouts } from '../read-rollouts.js';
 import type { Runtime } from '../runtime.js';
-import { countsView, stateView } from '../state-views.js';
+import { countsView, stateView } from '../views/state-views.js';
 import { sizedNow } from '../window/limits-in-force.js';
 import { fleetProblems } from './fleet-problems.js';
 import { freezeView } from './freeze-view.js';

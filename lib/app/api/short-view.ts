@@ -6,7 +6,7 @@ import { nextGrowth } from '../../core/scaling/pattern/next-growths.js';
 import type { Outlook } from '../../core/scaling/pattern/outlook.js';
 import { minuteOf } from '../../core/scaling/service-log.js';
 import type { Scaling } from '../../core/spec/group-spec.js';
-import type { ShortView } from '../api-views.js';
+import type { ShortView } from '../views/api-views.js';
 import { iso } from './iso.js';
 
 const tenths = (value: number): number => Math.round(10 * value) / 10;

@@ -4,9 +4,9 @@ import type { InstanceRecord } from '../../core/member/instance.js';
 import { recencyAt } from '../../core/volumes/newest-data.js';
 import { staleLoss } from '../../core/volumes/stale-loss.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
-import type { SurvivorView } from '../cluster-report.js';
 import type { FlavorAnswers } from '../health/ask-flavor.js';
 import { memberDataIn } from '../health/node-notes.js';
+import type { SurvivorView } from '../views/cluster-report.js';
 
 /** Running members that did not answer a health check. */
 export const silentMembers = (

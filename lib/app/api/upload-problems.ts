@@ -2,9 +2,9 @@ import { PROPOSED_PREFIX, RESULTS_PREFIX } from '../../core/deployment.js';
 import { change } from '../../core/state/advice/step.js';
 import { uploadError } from '../../core/state/open-upload.js';
 import type { GroupSummary } from '../../ports/group-store.js';
-import type { FleetProblemView } from '../api-views.js';
-import { stepView } from '../problem-views.js';
 import type { Runtime } from '../runtime.js';
+import type { FleetProblemView } from '../views/api-views.js';
+import { stepView } from '../views/problem-views.js';
 import { iso } from './iso.js';
 
 const REMEDIES = {

@@ -4,7 +4,7 @@ import type { Revision } from '../../core/spec/group-spec.js';
 import type { Params, Result, VolumeView } from '../api-types.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
-import { declaresVolume, placeOfVolume, volumeView } from '../volume-views.js';
+import { declaresVolume, placeOfVolume, volumeView } from '../views/volume-views.js';
 import { command } from './command.js';
 import { knownGroup } from './require-group.js';
 

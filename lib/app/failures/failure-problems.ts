@@ -4,9 +4,9 @@ import { failureSteps, readLog } from '../../core/state/advice/failure-advice.js
 import { affectedGroups, type FailureRecord, isLasting } from '../../core/state/failure.js';
 import type { FailingFunction, FunctionAlarms } from '../../ports/function-alarms.js';
 import { iso } from '../api/iso.js';
-import type { FleetProblemView } from '../api-views.js';
-import { stepView } from '../problem-views.js';
 import type { Runtime } from '../runtime.js';
+import type { FleetProblemView } from '../views/api-views.js';
+import { stepView } from '../views/problem-views.js';
 
 /** One problem for each lasting failure, and one for each function whose alarm no such failure explains. */
 export const failureProblems = async (runtime: Runtime): Promise<readonly FleetProblemView[]> => {

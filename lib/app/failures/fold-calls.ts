@@ -1,7 +1,7 @@
 /** A failing call and the problems that it causes in groups are one incident, so `status` shows them as one entry. */
 
-import type { AttentionItem } from '../attention.js';
-import { stepsOf } from '../problem-views.js';
+import type { AttentionItem } from '../views/attention.js';
+import { stepsOf } from '../views/problem-views.js';
 
 type Items = readonly [AttentionItem, ...AttentionItem[]];
 

@@ -1,5 +1,5 @@
 import type { EvacuationView } from '../../app/api-types.js';
-import { evacuationProgress } from '../../app/attention.js';
+import { evacuationProgress } from '../../app/views/attention.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import { camelFields } from '../camel.js';
 import type { Command } from '../command.js';

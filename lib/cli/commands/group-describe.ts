@@ -1,5 +1,5 @@
 import type { InstanceView } from '../../app/api-types.js';
-import { statusOf } from '../../app/state-views.js';
+import { statusOf } from '../../app/views/state-views.js';
 import { camelDocument } from '../camel.js';
 import type { Command, CommandResult } from '../command.js';
 import { RECURSIVE } from '../document-paths.js';

@@ -1,5 +1,5 @@
 import type { Result, RevisionView } from '../../app/api-types.js';
-import { stepsOf, stepView } from '../../app/problem-views.js';
+import { stepsOf, stepView } from '../../app/views/problem-views.js';
 import { bootOutput } from '../../core/state/advice/step.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import { camelDocument } from '../camel.js';

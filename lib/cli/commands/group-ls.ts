@@ -1,5 +1,5 @@
 import type { GroupLine } from '../../app/api-types.js';
-import { countsOf, stateOf } from '../../app/state-views.js';
+import { countsOf, stateOf } from '../../app/views/state-views.js';
 import { CONDITIONS, STATE_NAMES } from '../../core/state/group-state.js';
 import { problemRank } from '../../core/state/problem.js';
 import { nearest } from '../../core/text/nearest.js';

@@ -1,8 +1,8 @@
 import type { GroupView, Params } from '../../app/api-types.js';
-import type { StepView } from '../../app/api-views.js';
 import { whyCannotConverge } from '../../app/cannot-converge.js';
-import { stepsOf } from '../../app/problem-views.js';
-import { linesOf, stateOf } from '../../app/state-views.js';
+import type { StepView } from '../../app/views/api-views.js';
+import { stepsOf } from '../../app/views/problem-views.js';
+import { linesOf, stateOf } from '../../app/views/state-views.js';
 import { parseDuration } from '../../core/base/duration.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import { camelDocument } from '../camel.js';

@@ -1,7 +1,7 @@
 import type { EvacuationView, GroupLine } from '../../app/api-types.js';
-import { type AttentionItem, attentionOf, byUrgency } from '../../app/attention.js';
-import { foldAttention } from '../../app/fold-attention.js';
-import { stateOf } from '../../app/state-views.js';
+import { type AttentionItem, attentionOf, byUrgency } from '../../app/views/attention.js';
+import { foldAttention } from '../../app/views/fold-attention.js';
+import { stateOf } from '../../app/views/state-views.js';
 import { matchesId } from '../../core/base/id-pattern.js';
 import { plural } from '../../core/text/plural.js';
 import { camelDocument } from '../camel.js';

@@ -1,6 +1,6 @@
-import type { StateView } from '../../app/api-views.js';
-import type { AttentionEntry } from '../../app/fold-attention.js';
-import { stepsOf } from '../../app/problem-views.js';
+import type { StateView } from '../../app/views/api-views.js';
+import type { AttentionEntry } from '../../app/views/fold-attention.js';
+import { stepsOf } from '../../app/views/problem-views.js';
 import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import type { Context } from '../command.js';

@@ -1,4 +1,4 @@
-import type { ClusterReport } from '../../app/cluster-report.js';
+import type { ClusterReport } from '../../app/views/cluster-report.js';
 import type { Context } from '../command.js';
 import { renderTable } from './table.js';
 import { hanging } from './wrap.js';

@@ -1,9 +1,9 @@
 import type { GroupView, InstanceView } from '../../app/api-types.js';
-import { problemItems } from '../../app/attention.js';
-import { foldAttention } from '../../app/fold-attention.js';
-import { stepsOf } from '../../app/problem-views.js';
-import { linesOf, statusOf } from '../../app/state-views.js';
-import { shownWaits } from '../../app/wait-views.js';
+import { problemItems } from '../../app/views/attention.js';
+import { foldAttention } from '../../app/views/fold-attention.js';
+import { stepsOf } from '../../app/views/problem-views.js';
+import { linesOf, statusOf } from '../../app/views/state-views.js';
+import { shownWaits } from '../../app/views/wait-views.js';
 import type { Instant } from '../../core/base/ids.js';
 import { asideWord } from '../../core/member/set-aside.js';
 import { isWarning } from '../../core/state/problem.js';

@@ -1,5 +1,5 @@
 import type { GroupLine } from '../../app/api-types.js';
-import { countsOf, stateOf } from '../../app/state-views.js';
+import { countsOf, stateOf } from '../../app/views/state-views.js';
 
 /** One control plane's response. `groups` is `undefined` if it did not respond. */
 export interface Scraped {

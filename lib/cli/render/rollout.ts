@@ -1,5 +1,5 @@
 import type { GroupView, RolloutView } from '../../app/api-types.js';
-import { countsOf, stateOf } from '../../app/state-views.js';
+import { countsOf, stateOf } from '../../app/views/state-views.js';
 import type { Instant } from '../../core/base/ids.js';
 import { repeats } from '../../core/text/repeats.js';
 import { agoText, durationText, timeText } from './time.js';

@@ -1,5 +1,5 @@
 import type { GroupLine, GroupView, StateView } from '../../app/api-types.js';
-import { countsOf, stateOf } from '../../app/state-views.js';
+import { countsOf, stateOf } from '../../app/views/state-views.js';
 import { plural } from '../../core/text/plural.js';
 import type { Style } from './paint.js';
 

@@ -1,4 +1,4 @@
-import type { StepView } from '../../app/api-views.js';
+import type { StepView } from '../../app/views/api-views.js';
 import { oneLine } from './terminal-text.js';
 import { timeText } from './time.js';
 import { hanging } from './wrap.js';

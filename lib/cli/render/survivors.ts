@@ -1,5 +1,5 @@
 import type { InstanceView, Result } from '../../app/api-types.js';
-import type { SurvivorView } from '../../app/cluster-report.js';
+import type { SurvivorView } from '../../app/views/cluster-report.js';
 import type { Context } from '../command.js';
 import { renderTable } from './table.js';
 import { wrap } from './wrap.js';

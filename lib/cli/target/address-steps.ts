@@ -1,7 +1,7 @@
 import type { GroupLine, GroupView, StateView } from '../../app/api-types.js';
-import type { ProblemView, StepView } from '../../app/api-views.js';
-import { commandsOf, stepsOf } from '../../app/problem-views.js';
-import { stateOf } from '../../app/state-views.js';
+import type { ProblemView, StepView } from '../../app/views/api-views.js';
+import { commandsOf, stepsOf } from '../../app/views/problem-views.js';
+import { stateOf } from '../../app/views/state-views.js';
 import type { Context } from '../command.js';
 import { LOCAL_URL, type TargetChoice } from './target.js';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { Result } from '../../../lib/app/api-types.js';
-import { countsView } from '../../../lib/app/state-views.js';
+import { countsView } from '../../../lib/app/views/state-views.js';
 import { cellsOf, countsOf, pictureOf } from '../../../lib/console/cells.js';
 import { faultText, switchOf } from '../../../lib/console/fault-text.js';
 import { viewEvent } from '../../../lib/console/view-event.js';

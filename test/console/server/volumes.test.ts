@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { VolumeView } from '../../../lib/app/api-types.js';
-import { linesOf } from '../../../lib/app/state-views.js';
+import { linesOf } from '../../../lib/app/views/state-views.js';
 import { viewVolume, volumesOf } from '../../../lib/console/volumes.js';
 import { groupView } from '../../cli/views.js';
 import { aTarget } from './a-target.js';

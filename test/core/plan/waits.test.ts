@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { waitView } from '../../../lib/app/wait-views.js';
+import { waitView } from '../../../lib/app/views/wait-views.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../lib/core/group/observation.js';

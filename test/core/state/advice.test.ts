@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { stepView } from '../../../lib/app/problem-views.js';
+import { stepView } from '../../../lib/app/views/problem-views.js';
 import { COMMANDS } from '../../../lib/cli/commands/index.js';
 import { readCommandLine } from '../../../lib/cli/program.js';
 import { addressSteps } from '../../../lib/cli/target/address-steps.js';

@@ -1,4 +1,4 @@
-import type { AttentionItem } from '../../../lib/app/attention.js';
+import type { AttentionItem } from '../../../lib/app/views/attention.js';
 import type { Metric } from '../../../lib/ports/outbox.js';
 import type { Checks } from '../witnesses/checks.js';
 

@@ -4,7 +4,7 @@ import { whyNoSubnet } from '../../../core/plan/launch/successors.js';
 import { poolsForSlot } from '../../../core/plan/placement.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
-import { placeOfVolume } from '../../volume-views.js';
+import { placeOfVolume } from '../../views/volume-views.js';
 
 /**
  * Refuses a revision whose subnets leave out the zone of a pet's volumes. A pet that `current` strands already is accepted, so that

@@ -2,7 +2,7 @@ import { logicalId } from '../../../core/base/ids.js';
 import { firstOf } from '../../../core/plan/zones/zones-left.js';
 import { isSeed, seedSlot, seedSnapshots } from '../../../core/volumes/restore.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
-import { placeOfVolume } from '../../volume-views.js';
+import { placeOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { Findings } from '../findings.js';
 

@@ -9,7 +9,7 @@ import { plural } from '../../../core/text/plural.js';
 import { seedSnapshots } from '../../../core/volumes/restore.js';
 import { type DeclaredVolume, monthlyPrice, type VolumeDescription } from '../../../core/volumes/volume.js';
 import type { Runtime } from '../../runtime.js';
-import { declaresVolume, placeOfVolume } from '../../volume-views.js';
+import { declaresVolume, placeOfVolume } from '../../views/volume-views.js';
 import { petZoneIssues } from '../check/check-pet-zones.js';
 import { checkRestore } from '../check/check-restore.js';
 import type { CommitEffects } from '../commit-effects.js';

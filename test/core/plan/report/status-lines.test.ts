@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { linesOf, reasonsView } from '../../../../lib/app/state-views.js';
+import { linesOf, reasonsView } from '../../../../lib/app/views/state-views.js';
 import { storedLines } from '../../../../lib/core/plan/report/status-lines.js';
 
 it('takes the kind of a line from its tag, whatever its text, in the status and in the API', () => {

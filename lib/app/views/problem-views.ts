@@ -1,8 +1,8 @@
-import type { Step, Surroundings } from '../core/state/advice/step.js';
-import { breakerSteps, stepsFor } from '../core/state/advice/steps-for.js';
-import { causeOf, type Problem } from '../core/state/problem.js';
-import { rootProblem } from '../core/state/root-problem.js';
-import { iso } from './api/iso.js';
+import type { Step, Surroundings } from '../../core/state/advice/step.js';
+import { breakerSteps, stepsFor } from '../../core/state/advice/steps-for.js';
+import { causeOf, type Problem } from '../../core/state/problem.js';
+import { rootProblem } from '../../core/state/root-problem.js';
+import { iso } from '../api/iso.js';
 import type { NextStepView, ProblemView, StepView } from './api-views.js';
 
 /** A consequence has the diagnosis and the steps of the problem that explains it. */

@@ -1,5 +1,5 @@
-import { isWarning, problemRank } from '../core/state/problem.js';
-import { plural } from '../core/text/plural.js';
+import { isWarning, problemRank } from '../../core/state/problem.js';
+import { plural } from '../../core/text/plural.js';
 import type { EvacuationView, FleetProblemView, GroupLine, GroupView, ProblemView } from './api-views.js';
 import { stateOf } from './state-views.js';
 

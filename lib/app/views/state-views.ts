@@ -1,11 +1,11 @@
-import { storedLines } from '../core/plan/report/status-lines.js';
-import type { RolloutStatus } from '../core/rollout.js';
-import { groupState, noticesOf, type StateFacts } from '../core/state/group-state.js';
-import { type MemberCounts, NO_MEMBERS } from '../core/state/member-counts.js';
-import type { StatusLine } from '../core/state/status-line.js';
-import { tagOfEarlierLine } from '../core/text/earlier-messages.js';
-import { plainWords } from '../core/text/operator-text.js';
-import { iso } from './api/iso.js';
+import { storedLines } from '../../core/plan/report/status-lines.js';
+import type { RolloutStatus } from '../../core/rollout.js';
+import { groupState, noticesOf, type StateFacts } from '../../core/state/group-state.js';
+import { type MemberCounts, NO_MEMBERS } from '../../core/state/member-counts.js';
+import type { StatusLine } from '../../core/state/status-line.js';
+import { tagOfEarlierLine } from '../../core/text/earlier-messages.js';
+import { plainWords } from '../../core/text/operator-text.js';
+import { iso } from '../api/iso.js';
 import type { CountsView, GroupLine, GroupView, InstanceView, StateView } from './api-views.js';
 import { problemViews } from './problem-views.js';
 

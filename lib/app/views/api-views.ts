@@ -1,7 +1,7 @@
-import type { Json } from '../core/base/json.js';
-import type { HookName } from '../core/member/hooks.js';
-import type { AsideAs } from '../core/member/set-aside.js';
-import type { LineTag } from '../core/state/status-line.js';
+import type { Json } from '../../core/base/json.js';
+import type { HookName } from '../../core/member/hooks.js';
+import type { AsideAs } from '../../core/member/set-aside.js';
+import type { LineTag } from '../../core/state/status-line.js';
 
 /** The API's views of groups, instances, rollouts and events, in PascalCase like the config. */
 

@@ -1,6 +1,6 @@
-import { isSharedCause } from '../core/state/cause.js';
+import { isSharedCause } from '../../core/state/cause.js';
+import { joinedByCalls, withCalls } from '../failures/fold-calls.js';
 import type { AttentionItem } from './attention.js';
-import { joinedByCalls, withCalls } from './failures/fold-calls.js';
 
 /** One cause, as `holdfast status` and the console show it. Its text and its steps are those of its first group. */
 export interface AttentionEntry extends AttentionItem {

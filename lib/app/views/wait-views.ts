@@ -1,5 +1,5 @@
-import type { StoredWait } from '../core/state/stored-waits.js';
-import { plural } from '../core/text/plural.js';
+import type { StoredWait } from '../../core/state/stored-waits.js';
+import { plural } from '../../core/text/plural.js';
 import type { WaitView } from './api-views.js';
 
 const CAUSE_WORDS: Readonly<Record<StoredWait['cause'], string>> = {

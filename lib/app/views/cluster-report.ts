@@ -1,4 +1,4 @@
-import type { ClusterView } from '../core/cluster/cluster.js';
+import type { ClusterView } from '../../core/cluster/cluster.js';
 
 /** An entry of a cluster's own member list. */
 export interface ClusterMemberView {

@@ -1,8 +1,8 @@
-import { type GroupId, groupId } from '../core/base/ids.js';
-import { GROUP_TAG, LOGICAL_ID_TAG, VOLUME_TAG } from '../core/member/tags.js';
-import type { Revision } from '../core/spec/group-spec.js';
-import { monthlyPrice, type VolumeDescription } from '../core/volumes/volume.js';
-import type { VolumeView } from './api-types.js';
+import { type GroupId, groupId } from '../../core/base/ids.js';
+import { GROUP_TAG, LOGICAL_ID_TAG, VOLUME_TAG } from '../../core/member/tags.js';
+import type { Revision } from '../../core/spec/group-spec.js';
+import { monthlyPrice, type VolumeDescription } from '../../core/volumes/volume.js';
+import type { VolumeView } from '../api-types.js';
 
 /** Which pet a volume belongs to, by its tags. */
 export const placeOfVolume = ({ tags }: Pick<VolumeDescription, 'tags'>) => ({
