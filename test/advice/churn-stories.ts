@@ -1,4 +1,4 @@
-import { cattle, spreadCattle } from '../support/scenario-specs.js';
+import { cattle, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 import { ID, type Stories, start } from './story.js';
 

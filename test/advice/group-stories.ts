@@ -1,7 +1,7 @@
 import type { Json } from '../../lib/core/base/json.js';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import type { GroupCause } from '../../lib/core/state/cause.js';
-import { cattle, pets, spreadCattle } from '../support/scenario-specs.js';
+import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { denyTags } from '../support/tag-policy.js';
 import type { World } from '../support/world.js';
 import { holdfast, untilReported } from './operator.js';

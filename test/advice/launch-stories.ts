@@ -2,7 +2,7 @@ import { AttachVolumeCommand, CreateVolumeCommand } from '@aws-sdk/client-ec2';
 import type { LaunchCause } from '../../lib/core/state/cause.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
 import { completed } from '../support/completed.js';
-import { cattle, pets, spreadCattle } from '../support/scenario-specs.js';
+import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 import { holdfast } from './operator.js';
 import { type Ec2Story, fault, ID, instanceOf, refusing, type Stories, start } from './story.js';

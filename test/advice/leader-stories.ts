@@ -1,6 +1,6 @@
 import type { LeaderCause } from '../../lib/core/state/cause.js';
 import { leaderGroup, leadingAlone, scriptedNodes } from '../support/leader-group.js';
-import { clusterOf, leaderIn } from '../support/scenario-clusters.js';
+import { clusterOf, leaderIn } from '../support/scenario/scenario-clusters.js';
 import type { World } from '../support/world.js';
 import { fault, ID, type Stories, start } from './story.js';
 

@@ -1,5 +1,5 @@
 import type { MemberCause } from '../../lib/core/state/cause.js';
-import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario-specs.js';
+import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { failZone, reclaimSpot } from '../support/shared-failures.js';
 import { CHURN_STORIES } from './churn-stories.js';
 import { type Ec2Story, fault, ID, type Stories, start } from './story.js';

@@ -3,7 +3,7 @@ import type { EventName } from '../../lib/core/group/group-event.js';
 import { refusal } from '../../lib/local/ec2/errors.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
 import type { pluginPlane } from '../support/plugin-plane.js';
-import type { Exceptions } from '../support/scenario-invariants.js';
+import type { Exceptions } from '../support/scenario/scenario-invariants.js';
 import type { World } from '../support/world.js';
 import type { Remedies } from './operator.js';
 

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../lib/core/base/json.js';
-import { cattle, PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { type Ec2Story, fault, ID } from './story.js';
 
 const QUICK = { DrainTimeout: '1m', HealthTimeout: '4m' };

@@ -6,7 +6,7 @@ import { documentSigners } from '../../lib/config/signing/document-signers.js';
 import { call, directRuntime } from '../support/direct-api.js';
 import type { LocalPlane } from '../support/local-plane.js';
 import { memoryTable } from '../support/memory-store.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { ada, answerOf, bob, signedNow, startSignedPlane, textOf } from '../support/signed-plane.js';
 
 let plane: LocalPlane;

@@ -2,7 +2,7 @@ import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { completed } from '../support/completed.js';
 import type { LocalPlane } from '../support/local-plane.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { ada, bob, signedNow, startSignedPlane, textOf } from '../support/signed-plane.js';
 
 let plane: LocalPlane;

@@ -3,7 +3,7 @@ import { neededAlias } from '../../lib/app/api-access.js';
 import type { Method, Params, SpecDocument } from '../../lib/app/api-types.js';
 import { API_PARAMS } from '../../lib/config/requests/api-params.js';
 import type { LocalPlane } from '../support/local-plane.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { ada, answerOf, bob, eve, signedNow, startSignedPlane, textOf } from '../support/signed-plane.js';
 
 let plane: LocalPlane;

@@ -3,7 +3,7 @@ import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
-import { cattle, pets } from '../support/scenario-specs.js';
+import { cattle, pets } from '../support/scenario/scenario-specs.js';
 
 const as = (Name: string) => ({ IamInstanceProfile: { Name } });
 const ACCEPTED = 'accepted';

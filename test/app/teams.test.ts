@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Method, Params, SpecDocument } from '../../lib/app/api-types.js';
 import { completed } from '../support/completed.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 const profile = (name: string): string => `arn:aws:iam::123456789012:instance-profile/teams/${name}`;
 const as = (name: string) => ({ run: { IamInstanceProfile: { Name: name } } });

@@ -8,7 +8,7 @@ import { sampleInstance } from '../contract/sample-group.js';
 import { call, copyOf, directRuntime } from '../support/direct-api.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
 import { memoryTable } from '../support/memory-store.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 let plane: LocalPlane;
 beforeAll(async () => {

@@ -3,7 +3,7 @@ import { templateEnvironment } from '../../bench/environment.js';
 import { ENVIRONMENT, type FunctionName } from '../../lib/core/deployment.js';
 import { deployLocal } from '../../lib/local/deploy-local.js';
 import { aCloud } from '../local/a-cloud.js';
-import { planeTemplate } from '../support/scenario-template.js';
+import { planeTemplate } from '../support/scenario/scenario-template.js';
 
 it("gives each function of the bench the template's variables", async () => {
   const { functions, ofType } = planeTemplate('holdfast-a');

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect } from 'vitest';
 import { codeSpans, documentedMethods } from '../architecture/documented.js';
-import { scenario } from '../support/scenario.js';
-import { cattle, pets, spreadCattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 
 const API = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');
 

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 for (const release of ['0.1.0', '0.5.0'] as const)
   scenario(

@@ -4,9 +4,9 @@ import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { RELEASES } from '../released/releases.js';
 import { completed } from '../support/completed.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 import { documentOf, type Given, run } from './world.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { GroupLine, Params } from '../../lib/app/api-types.js';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { type Answers, ApiError, documentOf, type Given, run } from './world.js';
 
 const textOf = (...ids: string[]) =>

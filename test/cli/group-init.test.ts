@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseGroupFile } from '../../lib/cli/parse-group-file.js';
 import { STARTING_KINDS } from '../../lib/config/init-templates.js';
-import { scenario } from '../support/scenario.js';
+import { scenario } from '../support/scenario/scenario.js';
 import { documentOf, run } from './world.js';
 
 const groupsOf = async (text: string) => {

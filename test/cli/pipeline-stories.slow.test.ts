@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import { type Reader, startReader } from '../docs/reader.js';
 import { completed } from '../support/completed.js';
-import { cattle, PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { GIT_COMMIT, PIPELINES } from './pipeline-scripts.js';
 
 const NEW = { run: { ImageId: 'ami-0def' } };

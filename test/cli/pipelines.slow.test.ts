@@ -12,7 +12,7 @@ import { ControlPlane } from '../../lib/infra/control-plane.js';
 import { type Served, serve } from '../../lib/local/serve.js';
 import { completed } from '../support/completed.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { fakeBundles } from '../support/synthesized.js';
 import { GIT_COMMIT, gitlab, PIPELINES } from './pipeline-scripts.js';
 

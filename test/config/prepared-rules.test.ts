@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { parseGroup } from '../../lib/config/parse-group.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { vanilla } from '../../lib/flavors/vanilla/index.js';
-import { pets } from '../support/scenario-specs.js';
+import { pets } from '../support/scenario/scenario-specs.js';
 
 const preparesFor = (count: number): number => {
   let calls = 0;

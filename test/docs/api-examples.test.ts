@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { apiMethods } from '../../lib/config/requests/api-params.js';
 import { codeSpans, documentedMethods } from '../architecture/documented.js';
-import { scenario } from '../support/scenario.js';
+import { scenario } from '../support/scenario/scenario.js';
 import { fencedUnder } from './markdown.js';
 
 const page = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');

@@ -1,5 +1,5 @@
-import { asideFor } from '../support/planner-aside.js';
-import { count, HOUR, MINUTE, ZONES } from '../support/planner-samples.js';
+import { asideFor } from '../support/planner/planner-aside.js';
+import { count, HOUR, MINUTE, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const three = { size: 3, pools: ZONES };

@@ -1,6 +1,6 @@
 import type { Evacuation } from '../../lib/core/group/evacuation.js';
-import { count, HOUR, MINUTE, V2, ZONES } from '../support/planner-samples.js';
-import type { PlannerWorld } from '../support/planner-world.js';
+import { count, HOUR, MINUTE, V2, ZONES } from '../support/planner/planner-samples.js';
+import type { PlannerWorld } from '../support/planner/planner-world.js';
 import type { Story } from './stories.js';
 
 const six = { size: 6, pools: ZONES };

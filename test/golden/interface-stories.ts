@@ -1,5 +1,5 @@
 import type { Interfaces } from '../../lib/core/spec/network-interface.js';
-import { V2, ZONES } from '../support/planner-samples.js';
+import { V2, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const at = (zone: string, id: string) => ({ id, subnet: `subnet-${zone}`, zone, address: '10.0.0.1' });

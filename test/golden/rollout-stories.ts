@@ -1,6 +1,6 @@
 import { instanceId } from '../../lib/core/base/ids.js';
-import { asideFor } from '../support/planner-aside.js';
-import { count, HOUR, MINUTE, percent, SECOND, V2, V3, ZONES } from '../support/planner-samples.js';
+import { asideFor } from '../support/planner/planner-aside.js';
+import { count, HOUR, MINUTE, percent, SECOND, V2, V3, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const three = { size: 3, pools: ZONES };

@@ -1,4 +1,4 @@
-import { count, MINUTE, SECOND, V1, V2, V3, ZONES } from '../support/planner-samples.js';
+import { count, MINUTE, SECOND, V1, V2, V3, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const three = { size: 3, pools: ZONES };

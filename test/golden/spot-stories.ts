@@ -1,4 +1,4 @@
-import { HOUR, MINUTE, V2, ZONES } from '../support/planner-samples.js';
+import { HOUR, MINUTE, V2, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const FULL = ['spot subnet-a', 'spot subnet-b', 'spot subnet-c'];

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { plannerWorld } from '../support/planner-world.js';
+import { plannerWorld } from '../support/planner/planner-world.js';
 import { atLength } from '../support/thorough.js';
 import { ASIDE_STORIES } from './aside-stories.js';
 import { EVACUATION_STORIES } from './evacuation-stories.js';

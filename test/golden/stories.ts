@@ -1,6 +1,6 @@
 import { instanceId } from '../../lib/core/base/ids.js';
-import { count, HOUR, MINUTE, NOON, SECOND, V2, ZONES } from '../support/planner-samples.js';
-import type { PlannerWorld } from '../support/planner-world.js';
+import { count, HOUR, MINUTE, NOON, SECOND, V2, ZONES } from '../support/planner/planner-samples.js';
+import type { PlannerWorld } from '../support/planner/planner-world.js';
 
 export interface Story {
   /** The name of its file, without `.txt`. */

@@ -1,5 +1,5 @@
 import type { DeclaredVolume } from '../../lib/core/volumes/volume.js';
-import { HOUR, MINUTE, V2, ZONES } from '../support/planner-samples.js';
+import { HOUR, MINUTE, V2, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const data: DeclaredVolume = { name: 'data', mount: '/data', type: 'gp3', sizeGib: 100 };

@@ -1,4 +1,4 @@
-import { MINUTE, V2, ZONES } from '../support/planner-samples.js';
+import { MINUTE, V2, ZONES } from '../support/planner/planner-samples.js';
 import type { Story } from './stories.js';
 
 const three = { size: 3, pools: ZONES, warm: { size: 2 } };

@@ -8,7 +8,7 @@ import { nodeDocuments } from '../../lib/flavors/index.js';
 import { builtDocuments as readDocuments } from '../../lib/infra/bundles.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import { releasedTemplate } from '../support/released.js';
-import { TEST_DOCUMENTS } from '../support/scenario-flavor.js';
+import { TEST_DOCUMENTS } from '../support/scenario/scenario-flavor.js';
 import { fakeBundles, type Synthesized, synthesized, synthesizedWith } from '../support/synthesized.js';
 import { testApp } from '../support/test-app.js';
 import { testFolder } from '../support/test-folder.js';

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../lambdas/runtime.js';
 import { FUNCTIONS } from '../../lib/core/deployment.js';
 import { ControlPlane, Group, type Signers } from '../../lib/index.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { sshOwner } from '../support/ssh-keys.js';
 import { fakeBundles, synthesizedFrom } from '../support/synthesized.js';
 import { testFolder } from '../support/test-folder.js';

@@ -4,7 +4,7 @@ import { Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { describe, expect, it } from 'vitest';
 import { awsRuntime } from '../../lambdas/runtime.js';
 import { ControlPlane, Group, NodeRole, type Team } from '../../lib/index.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { fakeBundles, synthesizedFrom } from '../support/synthesized.js';
 
 const shop = () => {

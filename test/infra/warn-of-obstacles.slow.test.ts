@@ -3,7 +3,7 @@ import { MachineImage } from 'aws-cdk-lib/aws-ec2';
 import { expect, it } from 'vitest';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import { Group } from '../../lib/infra/group.js';
-import { PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { appLikeOurs, fakeBundles } from '../support/synthesized.js';
 
 it("warns at synth of a cluster's default role and stock image, also behind tokens", () => {

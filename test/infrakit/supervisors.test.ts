@@ -10,7 +10,7 @@ import {
   plan,
   SECOND,
   slots,
-} from '../support/planner-samples.js';
+} from '../support/planner/planner-samples.js';
 
 const WELL: HealthReport = { health: 'healthy', reason: 'checks pass' };
 const ILL: HealthReport = { health: 'unhealthy', reason: 'impaired' };

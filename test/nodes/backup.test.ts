@@ -1,7 +1,7 @@
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BACKUPS } from '../support/iam/node-policy.js';
-import { pets } from '../support/scenario-specs.js';
+import { pets } from '../support/scenario/scenario-specs.js';
 import { restoreToEnd } from './restore-to-end.js';
 import { etcdctlAt, fetchCertificate, launchClient } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { BUSYBOX_IMAGE, busyboxArchive } from './support/busybox-archive.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';

@@ -11,7 +11,7 @@ import type { HealthReport } from '../../lib/core/member/instance.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { vanilla } from '../../lib/flavors/vanilla/index.js';
 import type { Flavor } from '../../lib/ports/flavor.js';
-import { cattle, pets } from '../support/scenario-specs.js';
+import { cattle, pets } from '../support/scenario/scenario-specs.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { nodeProfile } from './support/node-profile.js';
 import { nodeScript } from './support/node-script.js';

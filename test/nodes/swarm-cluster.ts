@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { Json } from '../../lib/core/base/json.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, type RealWorldOptions, STACK, startRealWorld } from './support/real-world.js';
 

@@ -3,7 +3,7 @@ import { ssmNodeShell } from '../../lib/aws/ssm-node-shell.js';
 import { instanceId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { stopTask } from '../../lib/flavors/vanilla/documents.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../support/scenario.js';
+import { scenario } from '../support/scenario/scenario.js';
 
 const inNinePools = (ImageId: string) => ({
   ID: 'web',

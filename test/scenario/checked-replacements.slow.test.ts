@@ -2,9 +2,9 @@ import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
 import { refusal } from '../../lib/local/ec2/errors.js';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { cattle, spreadCattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { cattle, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ALONE = { alone: true };

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
 import { toEachNew } from '../advice/churn-stories.js';
 import { start } from '../advice/story.js';
-import { scenario } from '../support/scenario.js';
-import { metricValues } from '../support/scenario-rollouts.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { metricValues } from '../support/scenario/scenario-rollouts.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 scenario(
   'a churning group raises the alarm GroupsDivergent while it is converged, until a rollout succeeds',

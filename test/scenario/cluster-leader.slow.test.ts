@@ -1,10 +1,10 @@
 import { describe, expect } from 'vitest';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { type LeaderGroup, leaderGroup, leadingAlone, scriptedNodes } from '../support/leader-group.js';
-import { scenario } from '../support/scenario.js';
-import { clusterOf, idsOf, instancesIn, leaderIn, told } from '../support/scenario-clusters.js';
-import type { Exceptions } from '../support/scenario-invariants.js';
-import { PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { clusterOf, idsOf, instancesIn, leaderIn, told } from '../support/scenario/scenario-clusters.js';
+import type { Exceptions } from '../support/scenario/scenario-invariants.js';
+import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ID = 'store';

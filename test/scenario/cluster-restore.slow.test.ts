@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const LIVE = ['10.0.1.31', '10.0.1.32', '10.0.1.33'] as const;

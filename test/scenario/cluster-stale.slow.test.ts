@@ -2,9 +2,9 @@ import { describe, expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
 import { type LeaderGroup, leadingAlone, scriptedNodes } from '../support/leader-group.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { pets } from '../support/scenario/scenario-specs.js';
 import { rolesIn, spreadLeaderGroup, staleFirst, untagVolume, volumeAt } from '../support/stale-members.js';
 import type { World } from '../support/world.js';
 

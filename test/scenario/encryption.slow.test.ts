@@ -1,10 +1,10 @@
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { describe, expect } from 'vitest';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { clusterOf, idsOf, instancesIn, told, watchMajority } from '../support/scenario-clusters.js';
-import { alarmState, metricValues } from '../support/scenario-rollouts.js';
-import { PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { clusterOf, idsOf, instancesIn, told, watchMajority } from '../support/scenario/scenario-clusters.js';
+import { alarmState, metricValues } from '../support/scenario/scenario-rollouts.js';
+import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { whatStays } from '../support/what-stays.js';
 import type { World } from '../support/world.js';
 

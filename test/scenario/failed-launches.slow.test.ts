@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
-import { scenario } from '../support/scenario.js';
-import { became, ID, isHealthy, QUICK } from '../support/scenario-rollouts.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { became, ID, isHealthy, QUICK } from '../support/scenario/scenario-rollouts.js';
 import type { World } from '../support/world.js';
 
 type Fields = Readonly<Record<string, Json>>;

@@ -5,8 +5,8 @@ import { groupId } from '../../lib/core/base/ids.js';
 import { FAILURES_PARTITION } from '../../lib/core/deployment.js';
 import { holdfast } from '../advice/operator.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 reportPolicyUsage('failing-calls');

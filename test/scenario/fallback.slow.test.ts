@@ -2,8 +2,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { startLocalPlane } from '../support/local-plane.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { ada, eve, signedNow } from '../support/signed-plane.js';
 import type { World } from '../support/world.js';
 

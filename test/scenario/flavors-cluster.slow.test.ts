@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { COMMANDS } from '../support/cluster-commands.js';
-import { scenario } from '../support/scenario.js';
+import { scenario } from '../support/scenario/scenario.js';
 import {
   clusterOf,
   idsOf,
@@ -9,8 +9,8 @@ import {
   leaderIn,
   told,
   watchMajority,
-} from '../support/scenario-clusters.js';
-import { pets } from '../support/scenario-specs.js';
+} from '../support/scenario/scenario-clusters.js';
+import { pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ID = 'store';

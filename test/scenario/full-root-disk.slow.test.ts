@@ -2,9 +2,9 @@ import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import { holdfast } from '../advice/operator.js';
 import { COMMANDS } from '../support/cluster-commands.js';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { cattle, PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ID = 'web';

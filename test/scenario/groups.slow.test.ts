@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { reportPolicyUsage } from '../support/policy-usage.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { adoption } from './stories/adoption.js';
 import { cutOffCommits } from './stories/cut-off-commits.js';
 import { groups } from './stories/groups.js';

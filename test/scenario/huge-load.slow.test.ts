@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 const LOAD = { namespace: 'App', metric: 'Load', dimensions: {} };
 const Track = [{ Metric: { Namespace: 'App', Name: 'Load', Stat: 'Sum' }, PerInstance: 100 }];

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { refusing, start } from '../advice/story.js';
-import { scenario } from '../support/scenario.js';
-import { cattle, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const OPTIONS = { alone: true, models: true };

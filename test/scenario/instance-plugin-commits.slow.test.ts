@@ -3,7 +3,7 @@ import { awsRuntime } from '../../lambdas/runtime.js';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { EVERY_CAPABILITY } from '../support/memory-instances.js';
 import { onPlugin, PLUGIN, pluginPlane } from '../support/plugin-plane.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { ada, bob, signedNow } from '../support/signed-plane.js';
 
 const ADDRESSES = ['10.0.0.11', '10.0.0.12', '10.0.0.13'];

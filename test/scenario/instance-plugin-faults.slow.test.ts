@@ -3,7 +3,7 @@ import type { InstanceCapabilities } from '../../lib/core/spec/instance-rpc.js';
 import type { Handler } from '../../lib/local/lambda/invoke-function.js';
 import { EVERY_CAPABILITY, memoryInstances } from '../support/memory-instances.js';
 import { onPlugin, pluginPlane, runModels } from '../support/plugin-plane.js';
-import { cattle } from '../support/scenario-specs.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 const INFRAKIT = undefined;
 const KINDS: readonly (readonly [string, InstanceCapabilities | undefined])[] = [

@@ -5,8 +5,8 @@ import { arnOf } from '../../lib/local/place.js';
 import { EVERY_CAPABILITY, memoryInstances } from '../support/memory-instances.js';
 import { onPlugin, PLUGIN } from '../support/plugin-plane.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 const WITHOUT_INSTANCE_PLUGINS = ['0.1.0', '0.2.0'] as const;
 

@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../support/scenario.js';
-import { clusterOf, idsOf, instancesIn, told, watchMajority } from '../support/scenario-clusters.js';
-import { PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { clusterOf, idsOf, instancesIn, told, watchMajority } from '../support/scenario/scenario-clusters.js';
+import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const OLD = ['10.0.1.5', '10.0.1.6', '10.0.1.7'];

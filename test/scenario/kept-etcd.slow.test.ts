@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { keptMembers } from './stories/kept-members.js';
 
 keptMembers({ name: 'etcd', mount: '/var/lib/etcd' });

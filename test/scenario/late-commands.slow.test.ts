@@ -3,9 +3,9 @@ import { nodeDocuments } from '../../lib/flavors/index.js';
 import type { NodeResult } from '../../lib/local/ssm/agent.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { clusterOf, idsOf, instancesIn } from '../support/scenario-clusters.js';
-import { cattle, PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { clusterOf, idsOf, instancesIn } from '../support/scenario/scenario-clusters.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ID = 'store';

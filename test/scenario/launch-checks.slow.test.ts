@@ -1,9 +1,9 @@
 import { describe, expect } from 'vitest';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { cattle, spreadCattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { cattle, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 reportPolicyUsage('launch-checks');

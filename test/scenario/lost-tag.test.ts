@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 const inSwarm = { flavor: { Cluster: 'demo' }, properties: { Repair: { Grace: '2m' } } };
 

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
 import { start } from '../advice/story.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ALONE = { alone: true };

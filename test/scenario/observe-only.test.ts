@@ -2,9 +2,9 @@ import { describe, expect } from 'vitest';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { fillQueue } from '../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../lib/local/sqs/local-sqs.js';
-import { scenario } from '../support/scenario.js';
-import { idsOf } from '../support/scenario-clusters.js';
-import { cattle, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { cattle, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const CHANGES = ['RunInstances', 'CreateTags', 'DeleteTags', 'TerminateInstances'];

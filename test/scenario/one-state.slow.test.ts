@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import { comparingViews } from '../support/compare-views.js';
-import { scenario } from '../support/scenario.js';
-import { cattle, pets, spreadCattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ALONE = { alone: true };

@@ -1,7 +1,7 @@
 import { EC2ServiceException } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
-import { scenario } from '../support/scenario.js';
-import { cattle, pets, spreadCattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 /** EC2 answers an operation with a server error, until the returned function is called. */

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { FlavorDefinition } from '../../lib/plugin/index.js';
 import { flavor } from '../../lib/plugin/index.js';
 import { type LocalPlane, startLocalPlane } from '../support/local-plane.js';
-import { cattle, PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { isThorough } from '../support/thorough.js';
 
 interface Redis {

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../support/scenario.js';
-import { clusterOf, idsOf, leaderIn, told } from '../support/scenario-clusters.js';
-import { alarmState } from '../support/scenario-rollouts.js';
-import { PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { clusterOf, idsOf, leaderIn, told } from '../support/scenario/scenario-clusters.js';
+import { alarmState } from '../support/scenario/scenario-rollouts.js';
+import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ID = 'kv';

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import { accessDenied } from '../../lib/local/service-errors.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ID = 'web';

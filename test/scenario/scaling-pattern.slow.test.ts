@@ -2,8 +2,8 @@ import { describe, expect } from 'vitest';
 import { shortLines } from '../../lib/cli/render/short.js';
 import { groupId } from '../../lib/core/base/ids.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const MINUTE_MS = 60_000;

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import { fillQueue } from '../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../lib/local/sqs/local-sqs.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { START, type World } from '../support/world.js';
 
 const ALONE = { alone: true };

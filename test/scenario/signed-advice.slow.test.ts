@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { holdfast } from '../advice/operator.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import { ada, eve, signedNow } from '../support/signed-plane.js';
 import type { World } from '../support/world.js';
 

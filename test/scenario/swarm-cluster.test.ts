@@ -4,7 +4,7 @@ import { describe, expect } from 'vitest';
 import { SwarmCluster } from '../../lib/index.js';
 import { addThing } from '../../lib/local/account/account.js';
 import { templateGroups } from '../../lib/local/account/template-groups.js';
-import { scenario } from '../support/scenario.js';
+import { scenario } from '../support/scenario/scenario.js';
 import { fakeBundles } from '../support/synthesized.js';
 
 const ENV = { account: '123456789012', region: 'eu-west-1' };

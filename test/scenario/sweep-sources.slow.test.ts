@@ -5,8 +5,8 @@ import { groupId } from '../../lib/core/base/ids.js';
 import type { Json } from '../../lib/core/base/json.js';
 import type { FaultRule } from '../../lib/local/faults/fault-rule.js';
 import type { Wake } from '../../lib/ports/outbox.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const OPTIONS = {

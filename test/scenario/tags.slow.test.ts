@@ -4,8 +4,8 @@ import type { Json } from '../../lib/core/base/json.js';
 import type { Tags } from '../../lib/core/tags/tag-limits.js';
 import { defaultWorld } from '../../lib/local/ec2/world.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
-import { scenario } from '../support/scenario.js';
-import { cattle, pets, spreadCattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { denyTags, userTags } from '../support/tag-policy.js';
 import type { World } from '../support/world.js';
 

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 
 scenario(
   'a rollout pauses between its steps while EC2 throttles its launches, and ends afterwards',

@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
-import { scenario } from '../support/scenario.js';
-import { cattle } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const KEY = 'groups/web.json';

@@ -5,9 +5,9 @@ import { nodeDocuments } from '../../lib/flavors/index.js';
 import type { NodeDocument } from '../../lib/ports/flavor.js';
 import { RELEASES, type ReleaseName } from '../released/releases.js';
 import { type Release, releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
-import { clusterOf, idsOf, instancesIn } from '../support/scenario-clusters.js';
-import { cattle, PET_ADDRESSES, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { clusterOf, idsOf, instancesIn } from '../support/scenario/scenario-clusters.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 /** It reads no new key: `first` has those that only the first commit of a group needs. */

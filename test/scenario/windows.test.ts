@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import { addThing } from '../../lib/local/account/account.js';
 import { reportPolicyUsage } from '../support/policy-usage.js';
-import { scenario } from '../support/scenario.js';
-import { cattle, pets } from '../support/scenario-specs.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 reportPolicyUsage('windows');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { releasedCode } from '../support/released.js';
-import { scenario } from '../support/scenario.js';
+import { scenario } from '../support/scenario/scenario.js';
 import { dice } from './generators/dice.js';
 import {
   type Feature,

@@ -2,7 +2,7 @@ import type { Json } from '../../lib/core/base/json.js';
 import type { Models } from '../../lib/local/models/index.js';
 import type { Nodes } from '../../lib/local/ssm/commands.js';
 import { COMMANDS } from './cluster-commands.js';
-import { pets, spreadCattle } from './scenario-specs.js';
+import { pets, spreadCattle } from './scenario/scenario-specs.js';
 
 type Keys = Readonly<Record<string, Json>>;
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { planeTemplate } from './scenario-template.js';
+import { planeTemplate } from './scenario/scenario-template.js';
 
 /** Where the parts of the scenario suite leave what they did not use; set by `policy-coverage.ts`. */
 export const USAGE_DIRECTORY = 'POLICY_USAGE_DIRECTORY';

@@ -1,4 +1,4 @@
-import { NOON } from './planner-samples.js';
+import { NOON } from './planner/planner-samples.js';
 
 /** Minutes and seconds of a story, such as `1:16`. */
 export const sinceNoon = (now: number): string => {

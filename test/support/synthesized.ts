@@ -21,7 +21,7 @@ import { type AlarmDefinition, alarmFromTemplate } from '../../lib/local/cloudwa
 import { matchesPattern } from '../../lib/local/events/matches-pattern.js';
 import type { Statement } from './iam/policy.js';
 import { type PolicyEvaluator, type Principal, policyEvaluator } from './policy-evaluator.js';
-import { TEST_DOCUMENTS } from './scenario-flavor.js';
+import { TEST_DOCUMENTS } from './scenario/scenario-flavor.js';
 import { testApp } from './test-app.js';
 import { uncounted } from './work.js';
 

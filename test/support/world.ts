@@ -29,10 +29,10 @@ import type { GroupStore } from '../../lib/ports/group-store.js';
 import { completed } from './completed.js';
 import { dynaliteForCloud } from './dynalite-table.js';
 import { licensesIn } from './iam/ec2-questions.js';
-import { type Crash, type Interruption, Interruptions } from './scenario-calls.js';
-import { type DeployedPlane, deployTemplate } from './scenario-deploy.js';
-import { type Neighbours, settleIn } from './scenario-neighbours.js';
-import { planeTemplate } from './scenario-template.js';
+import { type Crash, type Interruption, Interruptions } from './scenario/scenario-calls.js';
+import { type DeployedPlane, deployTemplate } from './scenario/scenario-deploy.js';
+import { type Neighbours, settleIn } from './scenario/scenario-neighbours.js';
+import { planeTemplate } from './scenario/scenario-template.js';
 import { countWork } from './work.js';
 
 /** 2026-01-01T00:00:00Z */

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { requestDigest } from '../../../lib/core/access/caller-proof.js';
 import { completed } from '../../support/completed.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const ARN = 'arn:aws:sts::123456789012:assumed-role/Deploy/alice';
 const proof = (Signature: string) => ({ Credential: 'c', Date: 'd', Signature });

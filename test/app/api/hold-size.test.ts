@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 let plane: LocalPlane;
 beforeEach(async () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 let plane: LocalPlane;
 beforeAll(async () => {

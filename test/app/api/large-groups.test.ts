@@ -10,7 +10,7 @@ import { sampleInstance } from '../../contract/sample-group.js';
 import { call, directRuntime } from '../../support/direct-api.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { memoryTable } from '../../support/memory-store.js';
-import { cattle, pets } from '../../support/scenario-specs.js';
+import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 import { isThorough } from '../../support/thorough.js';
 
 let plane: LocalPlane;

@@ -15,7 +15,7 @@ import { sampleInstance } from '../../contract/sample-group.js';
 import { call, copyOf, directRuntime } from '../../support/direct-api.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { type MemoryTable, memoryGroupStore, memoryTable } from '../../support/memory-store.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const ID = 'web';
 const version = (name: string, size = 4, id = ID) => cattle(id, size, { flavor: { Init: [`echo ${name}`] } });

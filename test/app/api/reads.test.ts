@@ -3,7 +3,7 @@ import { configHash, groupId, specHash } from '../../../lib/core/base/ids.js';
 import { newGroup } from '../../../lib/core/group/new-group.js';
 import { isSettled } from '../../../lib/core/state/group-state.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const committed = {
   number: 3,

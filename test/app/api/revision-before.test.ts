@@ -3,7 +3,7 @@ import { revisionBefore } from '../../../lib/app/api/revision-before.js';
 import { configHash, specHash } from '../../../lib/core/base/ids.js';
 import type { CommittedRevision, GroupRecord } from '../../../lib/core/group/group-record.js';
 import { withRevision } from '../../../lib/core/revision/history.js';
-import { groupOf, NOON } from '../../support/planner-samples.js';
+import { groupOf, NOON } from '../../support/planner/planner-samples.js';
 
 /** A history such as `A B A:rollback`, oldest first; the numbers count from 1. */
 const grouped = (said: string, finished: readonly number[], more: Partial<GroupRecord> = {}) => {

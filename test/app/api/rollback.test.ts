@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 scenario.slow(
   'a rollback restores the earlier image after twelve changes of size',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { rolloutView } from '../../../lib/app/api/rollout-view.js';
-import { percent, rolloutOf, specOf } from '../../support/planner-samples.js';
+import { percent, rolloutOf, specOf } from '../../support/planner/planner-samples.js';
 
 const updating = { ...specOf().updating, canary: { size: percent(25), bakeSeconds: 300 }, bakeSeconds: 600 };
 const stepsOf = (change: Parameters<typeof rolloutOf>[0]) => {

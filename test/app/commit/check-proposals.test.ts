@@ -6,7 +6,7 @@ import type { Runtime } from '../../../lib/app/runtime.js';
 import { call, directRuntime } from '../../support/direct-api.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { memoryTable } from '../../support/memory-store.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 let plane: LocalPlane;
 beforeAll(async () => {

@@ -10,7 +10,7 @@ import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { sampleInstance } from '../../contract/sample-group.js';
 import { call } from '../../support/direct-api.js';
 import { directGroup, ID } from '../../support/direct-group.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 
 const { api, commit, converge, record, run, scale, stored, use } = directGroup();
 

@@ -1,8 +1,8 @@
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { describe, expect } from 'vitest';
 import { completed } from '../../support/completed.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 const KEY = 'groups/web.json';

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { FleetLimits } from '../../../lib/app/runtime.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle, pets } from '../../support/scenario-specs.js';
+import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 
 let plane: LocalPlane;
 const start = async (limits?: FleetLimits): Promise<void> => {

@@ -9,7 +9,7 @@ import { completed } from '../../support/completed.js';
 import { call, directRuntime } from '../../support/direct-api.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { memoryTable } from '../../support/memory-store.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const ID = groupId('web');
 let plane: LocalPlane;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { spreadCattle } from '../../support/scenario-specs.js';
+import { spreadCattle } from '../../support/scenario/scenario-specs.js';
 
 let plane: LocalPlane;
 beforeEach(async () => {

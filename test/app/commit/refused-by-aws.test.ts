@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { withTemplateVersion } from '../../../lib/local/ec2/add-to-world.js';
 import { INSTANCE_TYPES } from '../../../lib/local/ec2/instance-types.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { spreadCattle } from '../../support/scenario-specs.js';
+import { spreadCattle } from '../../support/scenario/scenario-specs.js';
 
 let plane: LocalPlane;
 beforeEach(async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { directGroup, ID } from '../../support/direct-group.js';
-import { cattle, pets } from '../../support/scenario-specs.js';
+import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 
 type Keys = Readonly<Record<string, Json>>;
 const { api, commit, converge, scale, stored } = directGroup();

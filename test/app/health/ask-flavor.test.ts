@@ -9,7 +9,7 @@ import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { goodProperties } from '../../config/group-text.js';
 import { aCloud } from '../../local/a-cloud.js';
 import { NO_PLUGINS } from '../../support/no-plugins.js';
-import { tenant } from '../../support/scenario-flavor.js';
+import { tenant } from '../../support/scenario/scenario-flavor.js';
 
 /** The last has ended and takes no command any more: the others are asked all the same. */
 const [QUICK, SLOW, ENDED] = [instanceId('i-1'), instanceId('i-2'), instanceId('i-3')];

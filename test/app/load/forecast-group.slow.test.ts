@@ -6,7 +6,7 @@ import type { JsonObject } from '../../../lib/core/base/json.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const MINUTE_MS = 60_000;
 const LOAD = { namespace: 'App', metric: 'Load', dimensions: {} };

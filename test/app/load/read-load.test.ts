@@ -7,7 +7,7 @@ import type { Points } from '../../../lib/core/scaling/read-points.js';
 import { virtualClock } from '../../../lib/local/time/clock.js';
 import type { MetricQuery } from '../../../lib/ports/metric-reader.js';
 import { recordingLog } from '../../aws/recording-log.js';
-import { NOON } from '../../support/planner-samples.js';
+import { NOON } from '../../support/planner/planner-samples.js';
 
 const JOBS = { queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/jobs' };
 const WEB = { targetGroup: 'arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/web/0123' };

@@ -7,7 +7,7 @@ import { parseGroup } from '../../../lib/config/parse-group.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import type { Points } from '../../../lib/core/scaling/read-points.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import { thoroughly } from '../../support/thorough.js';
 
 const METRIC = { Namespace: 'App', Name: 'Load', Stat: 'Sum' };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseGroupFile } from '../../../lib/cli/parse-group-file.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import { type Given, run } from '../world.js';
 
 const Scaling = {

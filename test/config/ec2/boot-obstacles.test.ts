@@ -3,7 +3,7 @@ import { parseGroup } from '../../../lib/config/parse-group.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { COMMANDS } from '../../support/cluster-commands.js';
-import { PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 
 const on = (name: string) => ({
   ImageId: `resolve:ssm:/aws/service/${name}`,

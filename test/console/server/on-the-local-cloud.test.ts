@@ -7,7 +7,7 @@ import { lookAt } from '../../../lib/console/look-at-group.js';
 import { foldRollouts } from '../../../lib/console/page/format/fold-rollouts.js';
 import { foldSummary } from '../../../lib/console/page/format/fold-summary.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle, spreadCattle } from '../../support/scenario-specs.js';
+import { cattle, spreadCattle } from '../../support/scenario/scenario-specs.js';
 import { aTarget } from './a-target.js';
 
 let plane: LocalPlane;

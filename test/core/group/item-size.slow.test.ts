@@ -20,7 +20,7 @@ import { itemSize } from '../../../lib/local/dynamodb/capacity.js';
 import { sampleRollout } from '../../contract/rollout-store-contract.js';
 import { NEW_YEAR as at, sampleGroup } from '../../contract/sample-group.js';
 import { aCloud } from '../../local/a-cloud.js';
-import { destroyed, healthy, plan } from '../../support/planner-samples.js';
+import { destroyed, healthy, plan } from '../../support/planner/planner-samples.js';
 
 const many = <Item>(count: number, make: (n: number) => Item): Item[] =>
   Array.from({ length: count }, (_, n) => make(n));

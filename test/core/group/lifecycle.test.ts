@@ -13,7 +13,7 @@ import {
   rolloutOf,
   V1,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 import { after, steps } from '../revision/histories.js';
 
 const until = NOON + 10 * MINUTE;

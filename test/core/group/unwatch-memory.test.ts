@@ -3,7 +3,7 @@ import { logicalId, volumeId } from '../../../lib/core/base/ids.js';
 import type { UnwatchMemory } from '../../../lib/core/group/unwatch-memory.js';
 import { rememberAtUnwatch } from '../../../lib/core/group/unwatch-memory.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import { booting, healthy, MINUTE, NOON } from '../../support/planner-samples.js';
+import { booting, healthy, MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const volumes = [volumeId('vol-1')];
 const waits = { disks: { wrong: 'waits for its volume', volumes } };

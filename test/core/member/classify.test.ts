@@ -20,7 +20,7 @@ import {
   V1,
   V2,
   vanished,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const sort = (members: readonly InstanceRecord[], orders: readonly Order[] = [], graceSeconds = 600) =>
   classify(members, groupOf({ orders }), revisionOf({ repair: { graceSeconds } }), NOON);

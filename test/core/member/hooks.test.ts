@@ -17,7 +17,7 @@ import {
   plan,
   revisionOf,
   V1,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const HOOK: ServiceHook = { timeoutSeconds: 600, onTimeout: 'fail' };
 const wait = (ago: number) => ({ token: 't', timeoutSeconds: 600, at: NOON - ago });

@@ -8,7 +8,7 @@ import type {
 import { type Standing, standingOf } from '../../../lib/core/member/standing.js';
 import { WARM_TAG } from '../../../lib/core/member/tags.js';
 import { type MemberEvent, newRecord, transition } from '../../../lib/core/member/transition.js';
-import { MINUTE, NOON, SECOND } from '../../support/planner-samples.js';
+import { MINUTE, NOON, SECOND } from '../../support/planner/planner-samples.js';
 
 /** What really happens to an instance, and what Holdfast hears of it. A kind that is listed several times is drawn more often. */
 const KINDS = [

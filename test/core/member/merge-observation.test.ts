@@ -24,7 +24,7 @@ import {
   terminated,
   unhealthy,
   vanished,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const TAGS = { 'holdfast.stack': 'prod', 'infrakit.group': 'web', 'infrakit.config.hash': 'v1' };
 const seen = (

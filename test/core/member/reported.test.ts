@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../lib/core/base/ids.js';
 import { applyReported, withReported } from '../../../lib/core/member/reported.js';
-import { healthy } from '../../support/planner-samples.js';
+import { healthy } from '../../support/planner/planner-samples.js';
 
 const id = instanceId('i-1');
 const report = { instance: id, reason: 'slow', at: 5 };

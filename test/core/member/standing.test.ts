@@ -21,7 +21,7 @@ import {
   unhealthy,
   unknown,
   vanished,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const ROLLOUT = rolloutOf();
 const passed = { at: NOON, health: 'healthy', reason: 'ok', healthy: 1, healthySince: NOON } as const;

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { isLive, isOff } from '../../../lib/core/member/instance.js';
 import { transition } from '../../../lib/core/member/transition.js';
 import { proveMembers } from '../../../lib/core/rollout/prove.js';
-import { booting, MINUTE, NOON, rolloutOf, specOf, unknown } from '../../support/planner-samples.js';
+import { booting, MINUTE, NOON, rolloutOf, specOf, unknown } from '../../support/planner/planner-samples.js';
 import { lives, type Moment, play } from './lives.js';
 
 const RUNS = { seed: 29, numRuns: 600 };

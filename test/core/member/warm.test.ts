@@ -3,7 +3,7 @@ import { orderId } from '../../../lib/core/base/ids.js';
 import type { StartOrder } from '../../../lib/core/group/order.js';
 import { isOutdated } from '../../../lib/core/member/outdated.js';
 import { transition } from '../../../lib/core/member/transition.js';
-import { booting, HOUR, MINUTE, NOON, plan, SECOND, V1 } from '../../support/planner-samples.js';
+import { booting, HOUR, MINUTE, NOON, plan, SECOND, V1 } from '../../support/planner/planner-samples.js';
 
 describe('a warm member whose start has waited for an hour', () => {
   const waiting = booting('i-1', 2 * HOUR, { state: 'stopped', warm: 'ready' });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { destroyed, healthy, MINUTE, NOON, plan, terminated } from '../../support/planner-samples.js';
+import { destroyed, healthy, MINUTE, NOON, plan, terminated } from '../../support/planner/planner-samples.js';
 
 it("counts a stand-in's recommendation that came in the same second as the first", () => {
   const first = NOON - MINUTE;

@@ -26,7 +26,7 @@ import {
   V2,
   vanished,
   whys,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const many = (n: number, make: (id: string) => InstanceRecord, name = 'h'): readonly InstanceRecord[] =>
   Array.from({ length: n }, (_, index) => make(`i-${name}${index}`));

@@ -16,7 +16,7 @@ import {
   rolloutOf,
   terminated,
   unhealthy,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const OLD = ['i-1', 'i-2', 'i-3'].map((id) => healthy(id));
 const withStatus = (status: Partial<GroupStatus>) => ({

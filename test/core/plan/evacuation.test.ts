@@ -4,7 +4,7 @@ import { logicalId, specHash, volumeId } from '../../../lib/core/base/ids.js';
 import type { Evacuation } from '../../../lib/core/group/evacuation.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
-import { asideFor } from '../../support/planner-aside.js';
+import { asideFor } from '../../support/planner/planner-aside.js';
 import {
   booting,
   destroyed,
@@ -25,7 +25,7 @@ import {
   V2,
   whys,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
 const of = (...zones: readonly string[]): { readonly evacuations: readonly Evacuation[] } => ({

@@ -16,7 +16,7 @@ import {
   unknown,
   V2,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const inZone = (zone: string) => ({ zone, subnet: `subnet-${zone}` });
 const plan = (revision: Revision, members: readonly InstanceRecord[]) =>

@@ -11,7 +11,7 @@ import {
   revisionOf,
   rolloutOf,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const interfaces: Interfaces = {
   one: { id: 'eni-1', subnet: 'subnet-b', zone: 'b', address: '10.0.0.1' },

@@ -14,7 +14,7 @@ import {
   V2,
   whys,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const [A, B, C] = ZONES;
 const standIn = (id: string) => healthy(id, { ...A, launchedAt: NOON });

@@ -22,7 +22,7 @@ import {
   unknown,
   V2,
   whys,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const abc = ['i-a', 'i-b', 'i-c'].map((id) => healthy(id));
 const [A, B] = [healthy('i-a'), healthy('i-b')];

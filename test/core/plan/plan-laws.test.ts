@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { breaksAccount, breaksFixedPoint, breaksTimer } from '../../simulation/laws/plan-laws.js';
-import { seeds, situatedOf } from '../../support/arbitrary-features.js';
-import { crowdedOf } from '../../support/arbitrary-stand-ins.js';
-import { carriedOut, planned, played } from '../../support/planner-rounds.js';
-import { destroyed, NOON } from '../../support/planner-samples.js';
+import { seeds, situatedOf } from '../../support/planner/arbitrary-features.js';
+import { crowdedOf } from '../../support/planner/arbitrary-stand-ins.js';
+import { carriedOut, planned, played } from '../../support/planner/planner-rounds.js';
+import { destroyed, NOON } from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
 /** These groups have a stand-in beyond the maximum size during a rollout, or a Spot exchange that a scale-in would not complete. */

@@ -5,7 +5,7 @@ import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record
 import type { Order } from '../../../lib/core/group/order.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import type { Plan } from '../../../lib/core/plan.js';
-import { herd, type Scene, scene, sceneOf } from '../../support/arbitrary-group.js';
+import { herd, type Scene, scene, sceneOf } from '../../support/planner/arbitrary-group.js';
 import {
   destroyed,
   destroyOrder,
@@ -20,7 +20,7 @@ import {
   slots,
   standInsForFailing,
   standInsForRefused,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
 /** `PLAN_RUNS=20000` looks longer. */

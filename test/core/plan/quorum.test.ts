@@ -22,7 +22,7 @@ import {
   terminated,
   unhealthy,
   whys,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const THREE: Declared = {
   pets: ['a', 'b', 'c'],

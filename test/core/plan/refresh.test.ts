@@ -11,7 +11,7 @@ import {
   rolloutOf,
   V1,
   V2,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const DAY = 24 * HOUR;
 const lookedUp = (days: number, more: Partial<GroupRecord['lookedUp']> = {}) => ({

@@ -20,7 +20,7 @@ import {
   unhealthy,
   whys,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const FIVE = ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5'];
 const DATA: DeclaredVolume = { name: 'data', mount: '/data', type: 'gp3', sizeGib: 10 };

@@ -32,7 +32,7 @@ import {
   V2,
   whys,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
 const TYPED: readonly Pool[] = ['t3.small', 't3a.small'].flatMap((instanceType) =>

@@ -13,7 +13,7 @@ import {
   revisionOf,
   rolloutOf,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const DATA: DeclaredVolume = {
   name: 'data',

@@ -24,7 +24,7 @@ import {
   V1,
   V2,
   ZONES,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const SLOTS = ['a', 'b', 'c'];
 const three = (all: (zone: string) => Change, first: Change) =>

@@ -5,7 +5,7 @@ import { lifecycle } from '../../../lib/core/group/lifecycle.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import type { OriginName } from '../../../lib/core/revision/origin.js';
 import { steadyOf } from '../../../lib/core/revision/record-evidence.js';
-import { groupOf, NOON, revisionOf } from '../../support/planner-samples.js';
+import { groupOf, NOON, revisionOf } from '../../support/planner/planner-samples.js';
 
 /** A revision, and whether the group converged under it. Only `api` and `rollback` change the config. */
 export interface Step {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { revisionStanding } from '../../../lib/core/revision/revision-standing.js';
-import { rolloutOf } from '../../support/planner-samples.js';
+import { rolloutOf } from '../../support/planner/planner-samples.js';
 import { after } from './histories.js';
 
 const failure = { revision: 2, why: 'it never became healthy' };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { isUntried } from '../../../lib/core/revision/untried.js';
-import { revisionOf, V2 } from '../../support/planner-samples.js';
+import { revisionOf, V2 } from '../../support/planner/planner-samples.js';
 import { after } from './histories.js';
 
 it.each([

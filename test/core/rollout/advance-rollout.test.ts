@@ -13,7 +13,7 @@ import {
   rolloutOf,
   specOf,
   V2,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const advance = (
   updating: Partial<Updating>,

@@ -13,7 +13,7 @@ import {
   rolloutOf,
   V2,
   V3,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const none: RolloutFacts = { outdated: 0, outdatedUnderWay: 0, fresh: 3, proved: 3 };
 const some: RolloutFacts = { outdated: 2, outdatedUnderWay: 1, fresh: 1, proved: 1 };

@@ -14,7 +14,7 @@ import {
   rolloutOf,
   SECOND,
   specOf,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const spec = (change: Partial<Updating> = {}): Updating => specOf({ updating: change }).updating;
 

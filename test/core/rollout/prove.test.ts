@@ -10,7 +10,7 @@ import {
   SECOND,
   specOf,
   terminated,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const well: HealthReport = { health: 'healthy', reason: 'checks pass' };
 const ill: HealthReport = { health: 'unhealthy', reason: 'impaired' };

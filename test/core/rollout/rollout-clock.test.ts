@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isPastDeadline, withoutImposedWaits } from '../../../lib/core/rollout/rollout-clock.js';
-import { HOUR, MINUTE, NOON, rolloutOf } from '../../support/planner-samples.js';
+import { HOUR, MINUTE, NOON, rolloutOf } from '../../support/planner/planner-samples.js';
 
 describe('the deadline of a rollout', () => {
   const begun = rolloutOf({ resumedAt: NOON - 4 * MINUTE, beatBy: NOON });

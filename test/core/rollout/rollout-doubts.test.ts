@@ -17,7 +17,7 @@ import {
   unhealthy,
   V1,
   V2,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const steady = { number: 1, specHash: specHash('s1'), configHash: V1 };
 const three = [healthy('i-1'), healthy('i-2'), healthy('i-3')];

@@ -4,8 +4,16 @@ import { configHash, instanceId } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import { isHeld, isRolling } from '../../../lib/core/rollout.js';
 import { seededShuffle } from '../../golden/seeded-shuffle.js';
-import { count, type Declared, HOUR, MINUTE, SECOND, V1, ZONES } from '../../support/planner-samples.js';
-import { type PlannerWorld, plannerWorld } from '../../support/planner-world.js';
+import {
+  count,
+  type Declared,
+  HOUR,
+  MINUTE,
+  SECOND,
+  V1,
+  ZONES,
+} from '../../support/planner/planner-samples.js';
+import { type PlannerWorld, plannerWorld } from '../../support/planner/planner-world.js';
 import { thoroughly } from '../../support/thorough.js';
 
 /** `PLAN_RUNS=5000` looks longer. */

@@ -26,7 +26,7 @@ import {
   unhealthy,
   V1,
   V2,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const sorted = (members: readonly InstanceRecord[], orders: readonly Order[] = []) =>
   classify(

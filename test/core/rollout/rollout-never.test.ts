@@ -6,7 +6,7 @@ import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import { isRolling } from '../../../lib/core/rollout.js';
-import { type RollingScene, rollingScene, rollingSceneOf } from '../../support/arbitrary-rollout.js';
+import { type RollingScene, rollingScene, rollingSceneOf } from '../../support/planner/arbitrary-rollout.js';
 import {
   destroyed,
   destroyOrder,
@@ -20,7 +20,7 @@ import {
   standInsForRefused,
   V1,
   V2,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
 /** `PLAN_RUNS=20000` looks longer. */

@@ -25,7 +25,7 @@ import {
   V1,
   V2,
   V3,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const steady = { number: 1, specHash: specHash('s1'), configHash: V1 };
 const old = (id: string, change: Change = {}) => healthy(id, { configHash: V1, ...change });

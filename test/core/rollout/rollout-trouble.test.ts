@@ -13,7 +13,7 @@ import {
   specOf,
   V1,
   V2,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const trouble = (
   updating: Partial<Updating>,

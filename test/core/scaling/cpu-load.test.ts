@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { cpuTotal, NO_SAMPLE, warmAt, withSample } from '../../../lib/core/scaling/cpu-load.js';
 import type { Points } from '../../../lib/core/scaling/read-points.js';
-import { booting, HOUR, healthy, MINUTE, NOON } from '../../support/planner-samples.js';
+import { booting, HOUR, healthy, MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const CPU = { cpu: NO_SAMPLE, perInstance: 60 };
 const serving = (id: string, zone: string, since = NOON - HOUR) => healthy(id, { zone, healthSince: since });

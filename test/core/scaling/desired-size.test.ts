@@ -22,7 +22,7 @@ import {
   shuttingDown,
   V2,
   whys,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const SCALING = {
   min: 0,

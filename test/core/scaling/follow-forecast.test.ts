@@ -3,7 +3,7 @@ import { followAll, type ScaleInput } from '../../../lib/core/scaling/follow-rul
 import { hasLoadChanged } from '../../../lib/core/scaling/load-changed.js';
 import type { Total } from '../../../lib/core/scaling/load-source.js';
 import { type Scaled, smallerAt } from '../../../lib/core/scaling/scaled.js';
-import { MINUTE, NOON } from '../../support/planner-samples.js';
+import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const WEB = {
   targetGroup: 'arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/web/0123',

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { followLoad, type LoadInput } from '../../../lib/core/scaling/follow-load.js';
 import { hasLoadChanged } from '../../../lib/core/scaling/load-changed.js';
 import { type Scaled, smallerAt } from '../../../lib/core/scaling/scaled.js';
-import { MINUTE, NOON } from '../../support/planner-samples.js';
+import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const JOBS = { queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/jobs', perInstance: 100 };
 const MAILS = { queue: 'https://sqs.eu-west-1.amazonaws.com/123456789012/mails', perInstance: 10 };

@@ -5,7 +5,7 @@ import { hasLoadChanged, isSameScaled } from '../../../lib/core/scaling/load-cha
 import type { Total } from '../../../lib/core/scaling/load-source.js';
 import { type Scaled, smallerAt } from '../../../lib/core/scaling/scaled.js';
 import type { ScalingRule } from '../../../lib/core/spec/group-spec.js';
-import { count, MINUTE, NOON, percent } from '../../support/planner-samples.js';
+import { count, MINUTE, NOON, percent } from '../../support/planner/planner-samples.js';
 
 const SLOW: ScalingRule = { alarm: 'slow', adds: true, by: count(2), cooldownSeconds: 300 };
 const IDLE: ScalingRule = { alarm: 'idle', adds: false, by: count(1), cooldownSeconds: 300 };

@@ -4,7 +4,7 @@ import { learnLoads, resumeLearning } from '../../../lib/core/scaling/learned.js
 import { type Points, totalOf } from '../../../lib/core/scaling/read-points.js';
 import type { Scaled } from '../../../lib/core/scaling/scaled.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
-import { MINUTE, NOON } from '../../support/planner-samples.js';
+import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const metric = {
   namespace: 'App',

@@ -13,7 +13,7 @@ import {
 import { MOST_GROWTHS } from '../../../lib/core/scaling/pattern/next-growths.js';
 import { OUTLOOK_MINUTES } from '../../../lib/core/scaling/pattern/outlook.js';
 import { type Points, totalOf } from '../../../lib/core/scaling/read-points.js';
-import { MINUTE, NOON } from '../../support/planner-samples.js';
+import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const metric = (name: string, perInstance = 10) =>
   ({

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { scaledText, sizesInEvents } from '../../../lib/core/scaling/size-changes.js';
-import { MINUTE, NOON } from '../../support/planner-samples.js';
+import { MINUTE, NOON } from '../../support/planner/planner-samples.js';
 
 const scaled = (minute: number, before: number, size: number) => ({
   event: 'group.scaled' as const,

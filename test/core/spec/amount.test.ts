@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { budgetOf, resolveAmount } from '../../../lib/core/spec/amount.js';
-import { count, type Declared, percent, specOf } from '../../support/planner-samples.js';
+import { count, type Declared, percent, specOf } from '../../support/planner/planner-samples.js';
 
 const budget = (declared: Declared) => budgetOf(specOf(declared));
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { provedBy, type Resolved, type Served, withServed } from '../../../lib/core/spec/resolved.js';
-import { groupOf, HOUR, NOON } from '../../support/planner-samples.js';
+import { groupOf, HOUR, NOON } from '../../support/planner/planner-samples.js';
 
 const image = (id: string): Resolved => ({ 'resolve:ssm:/web': id });
 const [A, B, C] = [image('ami-a'), image('ami-b'), image('ami-c')] as const;

@@ -14,7 +14,7 @@ import {
   rolloutOf,
   specOf,
   V2,
-} from '../../support/planner-samples.js';
+} from '../../support/planner/planner-samples.js';
 
 const at = (minute: number) => NOON + minute * MINUTE;
 const OLD = [healthy('i-1'), healthy('i-2')];

@@ -4,7 +4,7 @@ import { type GroupResource, task } from '../../../lambdas/group-resource.js';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import { groupApiCaller, invokeLater } from '../../../lib/aws/lambda/group-api-caller.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const FUNCTION = 'declared-groups';
 

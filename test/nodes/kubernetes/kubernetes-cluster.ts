@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GuestImage } from '../../../lib/local/real/guest-image.js';
-import { cattle, pets } from '../../support/scenario-specs.js';
+import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 import { PATIENT } from '../support/machine-events.js';
 import { nodeProfile } from '../support/node-profile.js';
 import { type RealWorld, startRealWorld } from '../support/real-world.js';

@@ -1,4 +1,4 @@
-import { pets } from '../../support/scenario-specs.js';
+import { pets } from '../../support/scenario/scenario-specs.js';
 import { PATIENT, type Subject } from '../support/machine-events.js';
 import { nodeProfile } from '../support/node-profile.js';
 import { ID, type Store, ADDRESSES as WORKERS } from '../support/software.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { groupId } from '../../../lib/core/base/ids.js';
 import { realDisks } from '../../../lib/local/real/real-disks.js';
-import { pets } from '../../support/scenario-specs.js';
+import { pets } from '../../support/scenario/scenario-specs.js';
 import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
 import { PATIENT, type Subject } from './machine-events.js';

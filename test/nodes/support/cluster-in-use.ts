@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
-import { pets } from '../../support/scenario-specs.js';
+import { pets } from '../../support/scenario/scenario-specs.js';
 import { launchClient, type Way } from './clients.js';
 import { nodeProfile } from './node-profile.js';
 import { type RealWorldOptions, startRealWorld } from './real-world.js';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { parse } from 'yaml';
 import type { ImageLayer } from '../../../lib/local/real/guest-image.js';
-import { pets } from '../../support/scenario-specs.js';
+import { pets } from '../../support/scenario/scenario-specs.js';
 import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { nodeProfile } from './node-profile.js';
 import type { Store } from './software.js';

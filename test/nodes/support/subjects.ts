@@ -1,5 +1,5 @@
 import type { ImageLayer } from '../../../lib/local/real/guest-image.js';
-import { pets } from '../../support/scenario-specs.js';
+import { pets } from '../../support/scenario/scenario-specs.js';
 import { BUSYBOX_IMAGE, busyboxArchive } from './busybox-archive.js';
 import { PATIENT, type Subject } from './machine-events.js';
 import { nodeProfile } from './node-profile.js';

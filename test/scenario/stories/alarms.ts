@@ -1,8 +1,8 @@
 import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { describe, expect } from 'vitest';
 import { EXECUTION_DUE } from '../../../lib/core/deployment.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 const stateOf = (world: World, part: string) => {

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { scenario } from '../../support/scenario.js';
-import { idsOf, told } from '../../support/scenario-clusters.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { idsOf, told } from '../../support/scenario/scenario-clusters.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 
 const properties = { Repair: { Grace: '2m' } };
 const ID = 'members';

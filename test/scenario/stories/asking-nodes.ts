@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
-import { runTenants, TENANTS } from '../../support/scenario-flavor.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { runTenants, TENANTS } from '../../support/scenario/scenario-flavor.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 export const askingNodesScenarios = () =>
   describe('a group with health checks on its nodes', () => {

@@ -1,4 +1,4 @@
-import type { Call } from '../../support/scenario-calls.js';
+import type { Call } from '../../support/scenario/scenario-calls.js';
 import type { World } from '../../support/world.js';
 
 export const launchedByUs = (world: World) => world.books.launchedWith('holdfast.stack', 'holdfast-a');

@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import { atLength } from '../../support/thorough.js';
 
 export const converging = () =>

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { LIMIT_MS } from '../../support/scenario.js';
-import { checkInvariants } from '../../support/scenario-invariants.js';
-import { cattle, pets } from '../../support/scenario-specs.js';
+import { LIMIT_MS } from '../../support/scenario/scenario.js';
+import { checkInvariants } from '../../support/scenario/scenario-invariants.js';
+import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 import { atLength } from '../../support/thorough.js';
 import { startWorld, type World } from '../../support/world.js';
 import { ALIAS, age, becomes, publish } from './refresh.js';

@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { scenario } from '../../support/scenario.js';
+import { scenario } from '../../support/scenario/scenario.js';
 import {
   clusterOf,
   idsOf,
@@ -8,8 +8,8 @@ import {
   leaderIn,
   told,
   watchMajority,
-} from '../../support/scenario-clusters.js';
-import { PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+} from '../../support/scenario/scenario-clusters.js';
+import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 interface Software {

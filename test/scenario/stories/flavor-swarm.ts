@@ -2,7 +2,7 @@ import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
-import { scenario } from '../../support/scenario.js';
+import { scenario } from '../../support/scenario/scenario.js';
 import {
   clusterOf,
   idsOf,
@@ -10,8 +10,8 @@ import {
   leaderIn,
   told,
   watchMajority,
-} from '../../support/scenario-clusters.js';
-import { cattle } from '../../support/scenario-specs.js';
+} from '../../support/scenario/scenario-clusters.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 const PATH = '/holdfast/holdfast-a/demo';

@@ -1,10 +1,10 @@
 import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { describe, expect } from 'vitest';
 import type { HookName } from '../../../lib/core/member/hooks.js';
-import { scenario } from '../../support/scenario.js';
-import type { Call } from '../../support/scenario-calls.js';
-import { cattle } from '../../support/scenario-specs.js';
-import { HOOK_FUNCTION } from '../../support/scenario-template.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import type { Call } from '../../support/scenario/scenario-calls.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
+import { HOOK_FUNCTION } from '../../support/scenario/scenario-template.js';
 import type { World } from '../../support/world.js';
 import { once } from './at-a-call.js';
 import { ID, ids, type Question, replace } from './hook-questions.js';

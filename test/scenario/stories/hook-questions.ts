@@ -1,7 +1,7 @@
 import type { Params } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { HookName } from '../../../lib/core/member/hooks.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 export const ID = 'web';

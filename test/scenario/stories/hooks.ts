@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { Params } from '../../../lib/app/api-types.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 import { once } from './at-a-call.js';
 import { answer, asked, ID, ids, questions, replace, settled, told } from './hook-questions.js';

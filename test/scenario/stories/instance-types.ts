@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
-import { scenario } from '../../support/scenario.js';
-import { pets, spreadCattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { pets, spreadCattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 import { ALIAS, age, becomes, publish } from './refresh.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { FunctionName } from '../../../lib/core/deployment.js';
-import { scenario } from '../../support/scenario.js';
-import { became, begun, ID, QUICK, web } from '../../support/scenario-rollouts.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { became, begun, ID, QUICK, web } from '../../support/scenario/scenario-rollouts.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 import { isRelease, once } from './at-a-call.js';
 

@@ -1,9 +1,17 @@
 import { describe, expect } from 'vitest';
 import { groupId } from '../../../lib/core/base/ids.js';
-import { scenario } from '../../support/scenario.js';
-import { runTenants, TENANTS } from '../../support/scenario-flavor.js';
-import { became, begun, executionsOf, ID, QUICK, versions, web } from '../../support/scenario-rollouts.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { runTenants, TENANTS } from '../../support/scenario/scenario-flavor.js';
+import {
+  became,
+  begun,
+  executionsOf,
+  ID,
+  QUICK,
+  versions,
+  web,
+} from '../../support/scenario/scenario-rollouts.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 import { isOrder, launchedByUs, once } from './at-a-call.js';
 

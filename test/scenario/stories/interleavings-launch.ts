@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
-import { QUICK } from '../../support/scenario-rollouts.js';
-import { cattle, spreadCattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { QUICK } from '../../support/scenario/scenario-rollouts.js';
+import { cattle, spreadCattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 import { isLaunch, isOrder, launchCalls, launchedByUs, once } from './at-a-call.js';
 

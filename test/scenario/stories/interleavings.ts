@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import { atLength } from '../../support/thorough.js';
 import type { World } from '../../support/world.js';
 import { isLaunch, isOrder, isRelease, launchedByUs, once } from './at-a-call.js';

@@ -1,9 +1,15 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
-import { scenario } from '../../support/scenario.js';
-import { clusterOf, idsOf, instancesIn, told, watchMajority } from '../../support/scenario-clusters.js';
-import { PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import {
+  clusterOf,
+  idsOf,
+  instancesIn,
+  told,
+  watchMajority,
+} from '../../support/scenario/scenario-clusters.js';
+import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 /** A cluster whose members have their data on a volume, mounted there. */

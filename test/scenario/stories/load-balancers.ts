@@ -2,8 +2,8 @@ import { DeregisterTargetsCommand, RegisterTargetsCommand } from '@aws-sdk/clien
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import { ApiError, type SeenCall, type World } from '../../support/world.js';
 
 const DELAY_SECONDS = 40;

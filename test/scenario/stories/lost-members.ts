@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { scenario } from '../../support/scenario.js';
-import { clusterOf, idsOf, instancesIn, leaderIn } from '../../support/scenario-clusters.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { clusterOf, idsOf, instancesIn, leaderIn } from '../../support/scenario/scenario-clusters.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 
 const MEMBERS: readonly { readonly software: string; readonly group: SpecDocument }[] = [
   {

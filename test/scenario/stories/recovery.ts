@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
-import { alarmState } from '../../support/scenario-rollouts.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { alarmState } from '../../support/scenario/scenario-rollouts.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 const managers = (size = 3) =>

@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle, spreadCattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle, spreadCattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 export const ALIAS = 'resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64';

@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
-import { watchMajority } from '../../support/scenario-clusters.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { watchMajority } from '../../support/scenario/scenario-clusters.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import { ApiError, type World } from '../../support/world.js';
 
 const GRACE = { properties: { Repair: { Grace: '2m' } } };

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import { ENVIRONMENT } from '../../../lib/core/deployment.js';
 import { pricedCount } from '../../support/priced-counts.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import { atLength } from '../../support/thorough.js';
 import type { World } from '../../support/world.js';
 

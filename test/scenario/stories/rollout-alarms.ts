@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 const QUICK = { cloud: { timing: { bootMs: 2_000, checksMs: 3_000, shuttingDownMs: 2_000 } } };

@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
+import { scenario } from '../../support/scenario/scenario.js';
 import {
   became,
   begun,
@@ -11,7 +11,7 @@ import {
   versions,
   watchBudget,
   web,
-} from '../../support/scenario-rollouts.js';
+} from '../../support/scenario/scenario-rollouts.js';
 import type { World } from '../../support/world.js';
 
 const oneOf = (world: World, version: string): string =>

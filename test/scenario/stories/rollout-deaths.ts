@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import { EXECUTION_DUE } from '../../../lib/core/deployment.js';
-import { scenario } from '../../support/scenario.js';
+import { scenario } from '../../support/scenario/scenario.js';
 import {
   alarmState,
   became,
@@ -13,7 +13,7 @@ import {
   versions,
   watchBudget,
   web,
-} from '../../support/scenario-rollouts.js';
+} from '../../support/scenario/scenario-rollouts.js';
 import type { World } from '../../support/world.js';
 
 const statusesOf = async (world: World): Promise<string> =>

@@ -1,9 +1,9 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
-import { scenario } from '../../support/scenario.js';
-import { runTenants, TENANTS } from '../../support/scenario-flavor.js';
-import { became, ID, QUICK, versions } from '../../support/scenario-rollouts.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { runTenants, TENANTS } from '../../support/scenario/scenario-flavor.js';
+import { became, ID, QUICK, versions } from '../../support/scenario/scenario-rollouts.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const WORLD = { ...QUICK, flavors: TENANTS };
 

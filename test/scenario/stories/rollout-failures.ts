@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
+import { scenario } from '../../support/scenario/scenario.js';
 import {
   alarmState,
   became,
@@ -13,7 +13,7 @@ import {
   versions,
   watchBudget,
   web,
-} from '../../support/scenario-rollouts.js';
+} from '../../support/scenario/scenario-rollouts.js';
 
 export const rolloutFailures = () =>
   describe('a rolling update to instances that never get healthy', () => {

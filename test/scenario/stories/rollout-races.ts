@@ -2,10 +2,10 @@ import { EC2ServiceException } from '@aws-sdk/client-ec2';
 import { DeleteCommand } from '@aws-sdk/lib-dynamodb';
 import { describe, expect } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
-import { scenario } from '../../support/scenario.js';
-import { runTenants, TENANTS } from '../../support/scenario-flavor.js';
-import { became, begun, broken, ID, QUICK, versions, web } from '../../support/scenario-rollouts.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { runTenants, TENANTS } from '../../support/scenario/scenario-flavor.js';
+import { became, begun, broken, ID, QUICK, versions, web } from '../../support/scenario/scenario-rollouts.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 
 const tenants = (version: number, size: number, updating: Readonly<Record<string, Json>> = {}) =>
   cattle(ID, size, {

@@ -2,7 +2,7 @@ import { InvokeCommand } from '@aws-sdk/client-lambda';
 import { UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import { describe, expect } from 'vitest';
 import { PREVIOUS_HEALTH_CHECK, PREVIOUS_ROLLING_UPDATE } from '../../support/previous-release.js';
-import { scenario } from '../../support/scenario.js';
+import { scenario } from '../../support/scenario/scenario.js';
 import {
   became,
   begun,
@@ -14,7 +14,7 @@ import {
   versions,
   watchBudget,
   web,
-} from '../../support/scenario-rollouts.js';
+} from '../../support/scenario/scenario-rollouts.js';
 import type { World } from '../../support/world.js';
 
 /** Takes attributes out of the group's item, as a release that did not know them wrote it. */

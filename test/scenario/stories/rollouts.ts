@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import { scenario } from '../../support/scenario.js';
+import { scenario } from '../../support/scenario/scenario.js';
 import {
   became,
   begun,
@@ -11,8 +11,8 @@ import {
   versions,
   watchBudget,
   web,
-} from '../../support/scenario-rollouts.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+} from '../../support/scenario/scenario-rollouts.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 const planOf = async (world: World, spec: ReturnType<typeof web>): Promise<string | undefined> =>

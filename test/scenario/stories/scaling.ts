@@ -3,8 +3,8 @@ import type { Json } from '../../../lib/core/base/json.js';
 import { balancerDimensions } from '../../../lib/local/elb/local-elb.js';
 import { fillQueue } from '../../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../../lib/local/sqs/local-sqs.js';
-import { scenario } from '../../support/scenario.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import { once } from './at-a-call.js';
 
 const MINUTE_MS = 60_000;

@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { AsideAs } from '../../../lib/core/member/set-aside.js';
-import { scenario } from '../../support/scenario.js';
-import type { Call } from '../../support/scenario-calls.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import type { Call } from '../../support/scenario/scenario-calls.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 import { once } from './at-a-call.js';
 

@@ -2,10 +2,10 @@ import { describe, expect } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
 import { fillQueue } from '../../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../../lib/local/sqs/local-sqs.js';
-import { scenario } from '../../support/scenario.js';
-import { runTenants, TENANTS } from '../../support/scenario-flavor.js';
-import { became, ID, isHealthy, QUICK, versions } from '../../support/scenario-rollouts.js';
-import { cattle } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { runTenants, TENANTS } from '../../support/scenario/scenario-flavor.js';
+import { became, ID, isHealthy, QUICK, versions } from '../../support/scenario/scenario-rollouts.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 import { ALIAS, age, becomes } from './refresh.js';
 

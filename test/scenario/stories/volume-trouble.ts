@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
-import { scenario } from '../../support/scenario.js';
-import { PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
+import { scenario } from '../../support/scenario/scenario.js';
+import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
 const [A, B] = PET_ADDRESSES;

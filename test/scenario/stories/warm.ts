@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
-import { LIMIT_MS, scenario } from '../../support/scenario.js';
-import { cattle, spreadCattle } from '../../support/scenario-specs.js';
+import { LIMIT_MS, scenario } from '../../support/scenario/scenario.js';
+import { cattle, spreadCattle } from '../../support/scenario/scenario-specs.js';
 import { isThorough } from '../../support/thorough.js';
 import { startWorld, type World } from '../../support/world.js';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LIMIT_MS } from '../../support/scenario.js';
+import { LIMIT_MS } from '../../support/scenario/scenario.js';
 import { allowedCalls, playCell, worksFor } from './matrix.js';
 
 it(

@@ -1,7 +1,7 @@
 import { FUNCTIONS, type FunctionName, functionAlarmText } from '../../../lib/core/deployment.js';
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { ON_BEHALF } from '../../support/policy-evaluator.js';
-import { planeTemplate } from '../../support/scenario-template.js';
+import { planeTemplate } from '../../support/scenario/scenario-template.js';
 import { type Played, playWorks, WORKS } from './play-works.js';
 import { ALWAYS_NEEDED, BASIC_WORKS, FEATURE_WORKS } from './works.js';
 

@@ -6,8 +6,8 @@ import { DIVERGED_AFTER_MS } from '../../../lib/core/state/group-state.js';
 import { withInterface } from '../../../lib/local/ec2/add-to-world.js';
 import { fillQueue } from '../../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../../lib/local/sqs/local-sqs.js';
-import { cattle, PET_ADDRESSES, pets } from '../../support/scenario-specs.js';
-import { HOOK_FUNCTION, OWN_INTERFACES } from '../../support/scenario-template.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
+import { HOOK_FUNCTION, OWN_INTERFACES } from '../../support/scenario/scenario-template.js';
 import type { World } from '../../support/world.js';
 import type { Work } from './work.js';
 

@@ -2,9 +2,9 @@ import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../../lib/app/api-types.js';
 import { withInterface } from '../../../../lib/local/ec2/add-to-world.js';
 import { releasedCode } from '../../../support/released.js';
-import { scenario } from '../../../support/scenario.js';
-import { PET_ADDRESSES, pets } from '../../../support/scenario-specs.js';
-import { OWN_INTERFACES } from '../../../support/scenario-template.js';
+import { scenario } from '../../../support/scenario/scenario.js';
+import { PET_ADDRESSES, pets } from '../../../support/scenario/scenario-specs.js';
+import { OWN_INTERFACES } from '../../../support/scenario/scenario-template.js';
 import type { World } from '../../../support/world.js';
 
 const [A, B, C] = PET_ADDRESSES;

@@ -3,8 +3,8 @@ import { foundingIssues } from '../../../../lib/app/commit/check/check-founding.
 import type { OriginName } from '../../../../lib/core/revision/origin.js';
 import type { Revision } from '../../../../lib/core/spec/group-spec.js';
 import { flavorRegistry } from '../../../../lib/flavors/index.js';
-import { scenario } from '../../../support/scenario.js';
-import { cattle } from '../../../support/scenario-specs.js';
+import { scenario } from '../../../support/scenario/scenario.js';
+import { cattle } from '../../../support/scenario/scenario-specs.js';
 
 const runtime = { flavors: flavorRegistry(), stack: 'us' };
 const GOOD = 'kube.example.com:6443';

@@ -6,7 +6,7 @@ import type { TrackedLoad } from '../../../../lib/core/scaling/load-source.js';
 import type { Points } from '../../../../lib/core/scaling/read-points.js';
 import { virtualClock } from '../../../../lib/local/time/clock.js';
 import { recordingLog } from '../../../aws/recording-log.js';
-import { NOON, revisionOf } from '../../../support/planner-samples.js';
+import { NOON, revisionOf } from '../../../support/planner/planner-samples.js';
 
 const QUEUE = 'https://sqs.eu-west-1.amazonaws.com/123456789012/jobs';
 const JOBS = { queue: QUEUE, perInstance: 10 };

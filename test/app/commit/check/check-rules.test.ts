@@ -4,7 +4,7 @@ import { ThrottledError } from '../../../../lib/core/base/errors.js';
 import type { AlarmState } from '../../../../lib/core/scaling/follow-rules.js';
 import type { ScalingRule } from '../../../../lib/core/spec/group-spec.js';
 import { recordingLog } from '../../../aws/recording-log.js';
-import { count, revisionOf } from '../../../support/planner-samples.js';
+import { count, revisionOf } from '../../../support/planner/planner-samples.js';
 
 const revision = revisionOf();
 const ruled = (...changes: readonly (readonly [alarm: string, adds: boolean])[]) => {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Json } from '../../../../lib/core/base/json.js';
-import { scenario } from '../../../support/scenario.js';
-import { cattle } from '../../../support/scenario-specs.js';
+import { scenario } from '../../../support/scenario/scenario.js';
+import { cattle } from '../../../support/scenario/scenario-specs.js';
 
 const some = (values: Readonly<Record<string, readonly Json[]>>) =>
   fc.record(Object.fromEntries(Object.entries(values).map(([key, all]) => [key, fc.constantFrom(...all)])), {

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { scenario } from '../../../support/scenario.js';
-import { cattle, pets } from '../../../support/scenario-specs.js';
+import { scenario } from '../../../support/scenario/scenario.js';
+import { cattle, pets } from '../../../support/scenario/scenario-specs.js';
 
 scenario(
   'a plan warns whenever the minimum available is 0, and names a remedy only for cattle',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { explainRollout } from '../../../../lib/app/commit/explain/explain-rollout.js';
 import type { RolloutStatus } from '../../../../lib/core/rollout.js';
 import { sampleRollout } from '../../../contract/rollout-store-contract.js';
-import { type Declared, groupOf, revisionOf, V1, V2 } from '../../../support/planner-samples.js';
+import { type Declared, groupOf, revisionOf, V1, V2 } from '../../../support/planner/planner-samples.js';
 
 const rollout = (status: RolloutStatus) =>
   sampleRollout({ status, from: 3, to: 4, replaced: 5, total: 10, configHash: V1 });

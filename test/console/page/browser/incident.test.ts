@@ -10,7 +10,7 @@ import type { SpecDocument } from '../../../../lib/app/api-types.js';
 import type { Target } from '../../../../lib/cli/target/target.js';
 import { consoleSite } from '../../../../lib/console/console-site.js';
 import { type LocalPlane, startLocalPlane } from '../../../support/local-plane.js';
-import { pets, spreadCattle } from '../../../support/scenario-specs.js';
+import { pets, spreadCattle } from '../../../support/scenario/scenario-specs.js';
 import { aTarget } from '../../server/a-target.js';
 import { axeViolations, hasBrowser, launch, shoot } from '../support/browser.js';
 

@@ -10,7 +10,7 @@ import {
   launched,
   NOON,
   revisionOf,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 /** The launches of a group that has only these draining members. */
 const launches = (revision: Revision, count: number, change: Partial<DrainOrder> = {}): number => {

@@ -22,7 +22,7 @@ import {
   V2,
   vanished,
   whys,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 const many = (count: number, prefix: string, make: (id: string) => InstanceRecord) =>
   Array.from({ length: count }, (_, at) => make(`i-${prefix}${at}`));

@@ -16,7 +16,7 @@ import {
   unhealthy,
   V1,
   V2,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 it('documents the table of launch causes in the protocol', () => {
   const page = readFileSync(

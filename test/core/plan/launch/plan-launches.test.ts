@@ -21,7 +21,7 @@ import {
   V2,
   whys,
   ZONES,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 const where = (result: Plan): readonly string[] =>
   result.actions.flatMap((action) =>

@@ -18,7 +18,7 @@ import {
   rolloutOf,
   SECOND,
   ZONES,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 /** Refuses the pool that the planner would choose, and stores the result as the table would. */
 const refuse = (

@@ -17,7 +17,7 @@ import {
   slots,
   V2,
   ZONES,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 const volumes = [{ name: 'data', mount: '/data', type: 'gp3', sizeGib: 10 }];
 const RECORD = {

@@ -5,7 +5,14 @@ import type { Observation } from '../../../../lib/core/group/observation.js';
 import type { InstanceRecord } from '../../../../lib/core/member/instance.js';
 import { planGroup } from '../../../../lib/core/plan/plan-group.js';
 import { expiresAt } from '../../../../lib/core/plan/remove/lifetime.js';
-import { groupOf, HOUR, healthy, NOON, revisionOf, unhealthy } from '../../../support/planner-samples.js';
+import {
+  groupOf,
+  HOUR,
+  healthy,
+  NOON,
+  revisionOf,
+  unhealthy,
+} from '../../../support/planner/planner-samples.js';
 
 const DAY = 24 * HOUR;
 const declared = { lifetimeSeconds: (30 * DAY) / 1000 };

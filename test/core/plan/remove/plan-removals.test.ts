@@ -17,7 +17,7 @@ import {
   unknown,
   V2,
   whys,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 const named = (...members: readonly InstanceRecord[]) => ({
   destroying: members.map(({ id }) => ({ instance: id, reason: 'named by a user' })),

@@ -19,7 +19,7 @@ import {
   V2,
   vanished,
   whys,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 const [A, B] = [healthy('i-a'), healthy('i-b')];
 

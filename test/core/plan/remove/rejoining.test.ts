@@ -12,7 +12,7 @@ import {
   revisionOf,
   unhealthy,
   V2,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 /** A rollout of a cluster that lists only its connected members, as Galera does. */
 const planned = (members: readonly InstanceRecord[], regainedMinutesAgo: number) => {

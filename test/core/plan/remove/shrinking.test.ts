@@ -9,7 +9,7 @@ import {
   MINUTE,
   NOON,
   revisionOf,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 const planned = (size: number, running: number, shrinking: readonly Shrinking[]) => {
   const revision = revisionOf({ size, ephemeral: true });

@@ -10,7 +10,7 @@ import {
   plan,
   rolloutOf,
   V2,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 describe('a scale-in', () => {
   const outdated = healthy('i-old', { configHash: V2 });

@@ -9,7 +9,7 @@ import {
   plan,
   unhealthy,
   unknown,
-} from '../../../support/planner-samples.js';
+} from '../../../support/planner/planner-samples.js';
 
 const names = (...given: Parameters<typeof plan>) => plan(...given).problems.map(({ name }) => name);
 

@@ -1,9 +1,9 @@
-import { orderId } from '../../lib/core/base/ids.js';
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { InstanceRecord } from '../../lib/core/member/instance.js';
-import { transition } from '../../lib/core/member/transition.js';
-import type { Action } from '../../lib/core/plan.js';
-import { isRolling } from '../../lib/core/rollout.js';
+import { orderId } from '../../../lib/core/base/ids.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
+import { transition } from '../../../lib/core/member/transition.js';
+import type { Action } from '../../../lib/core/plan.js';
+import { isRolling } from '../../../lib/core/rollout.js';
 import type { plannerMachines } from './planner-machines.js';
 
 type Machines = ReturnType<typeof plannerMachines>;

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import { groupId } from '../../lib/core/base/ids.js';
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import { isHeld, isRolling } from '../../lib/core/rollout.js';
-import type { BookEntry } from '../../lib/local/ec2/index.js';
-import type { Plane, World } from './world.js';
+import { groupId } from '../../../lib/core/base/ids.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import { isHeld, isRolling } from '../../../lib/core/rollout.js';
+import type { BookEntry } from '../../../lib/local/ec2/index.js';
+import type { Plane, World } from '../world.js';
 
 /** What a scenario does on purpose against the invariants. */
 export interface Exceptions {

@@ -1,13 +1,13 @@
 /** Groups in which the planner's features meet: most members are healthy, and each feature is on in some of the groups. */
 
 import fc from 'fast-check';
-import { type Instant, instanceId, logicalId, rolloutId, volumeId } from '../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../lib/core/group/group-record.js';
-import type { Observation } from '../../lib/core/group/observation.js';
-import type { InstanceRecord } from '../../lib/core/member/instance.js';
-import { failureKey } from '../../lib/core/plan/launch/candidate.js';
-import { checkedKey } from '../../lib/core/revision/checked-revision.js';
-import type { Revision } from '../../lib/core/spec/group-spec.js';
+import { type Instant, instanceId, logicalId, rolloutId, volumeId } from '../../../lib/core/base/ids.js';
+import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { Observation } from '../../../lib/core/group/observation.js';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
+import { failureKey } from '../../../lib/core/plan/launch/candidate.js';
+import { checkedKey } from '../../../lib/core/revision/checked-revision.js';
+import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import {
   absent,
   booting,

@@ -1,5 +1,5 @@
-import type { SpecDocument } from '../../lib/app/api-types.js';
-import type { Json } from '../../lib/core/base/json.js';
+import type { SpecDocument } from '../../../lib/app/api-types.js';
+import type { Json } from '../../../lib/core/base/json.js';
 
 type Fields = Readonly<Record<string, Json>>;
 

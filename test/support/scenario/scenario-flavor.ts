@@ -1,7 +1,7 @@
-import { flavorRegistry } from '../../lib/flavors/index.js';
-import { vanilla } from '../../lib/flavors/vanilla/index.js';
-import type { Flavor, NodeDocument } from '../../lib/ports/flavor.js';
-import type { World } from './world.js';
+import { flavorRegistry } from '../../../lib/flavors/index.js';
+import { vanilla } from '../../../lib/flavors/vanilla/index.js';
+import type { Flavor, NodeDocument } from '../../../lib/ports/flavor.js';
+import type { World } from '../world.js';
 
 const LOOK = 'tenant-look';
 const LEAVE = 'tenant-leave';

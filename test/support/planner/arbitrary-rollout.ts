@@ -1,10 +1,10 @@
 import fc from 'fast-check';
-import { logicalId, rolloutId } from '../../lib/core/base/ids.js';
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { Observation } from '../../lib/core/group/observation.js';
-import type { InstanceRecord } from '../../lib/core/member/instance.js';
-import type { Rollout } from '../../lib/core/rollout.js';
-import type { Allocation } from '../../lib/core/spec/group-spec.js';
+import { logicalId, rolloutId } from '../../../lib/core/base/ids.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { Observation } from '../../../lib/core/group/observation.js';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
+import type { Rollout } from '../../../lib/core/rollout.js';
+import type { Allocation } from '../../../lib/core/spec/group-spec.js';
 import { type Scene, sceneOf } from './arbitrary-group.js';
 import {
   count,

@@ -1,9 +1,9 @@
-import type { InstanceId } from '../../lib/core/base/ids.js';
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { MaintenanceState } from '../../lib/core/group/observation.js';
-import type { InstanceRecord } from '../../lib/core/member/instance.js';
-import type { Plan } from '../../lib/core/plan.js';
-import { isRolling } from '../../lib/core/rollout.js';
+import type { InstanceId } from '../../../lib/core/base/ids.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { MaintenanceState } from '../../../lib/core/group/observation.js';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
+import type { Plan } from '../../../lib/core/plan.js';
+import { isRolling } from '../../../lib/core/rollout.js';
 
 /** Numbers that a story states by hand: what must hold after every step. */
 export interface Limits {

@@ -7,14 +7,14 @@ import {
   orderId,
   rolloutId,
   specHash,
-} from '../../lib/core/base/ids.js';
-import { FAR_AWAY, type GroupRecord } from '../../lib/core/group/group-record.js';
-import { newGroup } from '../../lib/core/group/new-group.js';
-import type { DestroyOrder, LaunchOrder } from '../../lib/core/group/order.js';
-import type { InstanceRecord } from '../../lib/core/member/instance.js';
-import { planGroup } from '../../lib/core/plan/plan-group.js';
-import type { Plan } from '../../lib/core/plan.js';
-import type { Rollout } from '../../lib/core/rollout.js';
+} from '../../../lib/core/base/ids.js';
+import { FAR_AWAY, type GroupRecord } from '../../../lib/core/group/group-record.js';
+import { newGroup } from '../../../lib/core/group/new-group.js';
+import type { DestroyOrder, LaunchOrder } from '../../../lib/core/group/order.js';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
+import { planGroup } from '../../../lib/core/plan/plan-group.js';
+import type { Plan } from '../../../lib/core/plan.js';
+import type { Rollout } from '../../../lib/core/rollout.js';
 import type {
   Amount,
   GroupSpec,
@@ -24,10 +24,10 @@ import type {
   Spot,
   Updating,
   WarmPool,
-} from '../../lib/core/spec/group-spec.js';
-import type { Interfaces } from '../../lib/core/spec/network-interface.js';
-import type { DeclaredVolume } from '../../lib/core/volumes/volume.js';
-import { countWork } from './work.js';
+} from '../../../lib/core/spec/group-spec.js';
+import type { Interfaces } from '../../../lib/core/spec/network-interface.js';
+import type { DeclaredVolume } from '../../../lib/core/volumes/volume.js';
+import { countWork } from '../work.js';
 
 /** 2026-06-01T12:00:00Z: the time of every sample plan. */
 export const NOON = 1_780_315_200_000;

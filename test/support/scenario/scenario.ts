@@ -1,7 +1,7 @@
 import { it } from 'vitest';
+import { isThorough } from '../thorough.js';
+import { startWorld, type World, type WorldOptions } from '../world.js';
 import { checkInvariants, type Exceptions } from './scenario-invariants.js';
-import { isThorough } from './thorough.js';
-import { startWorld, type World, type WorldOptions } from './world.js';
 
 /** Real time, for a busy machine; the first world of a file synthesizes the template too. */
 export const LIMIT_MS = 300_000;

@@ -1,9 +1,9 @@
 /** Plays a generated group plan by plan. Time stands still, so only the group's own actions cause further ones. */
 
-import type { InstanceRecord } from '../../lib/core/member/instance.js';
-import { planGroup } from '../../lib/core/plan/plan-group.js';
-import type { Plan } from '../../lib/core/plan.js';
-import type { Standstill } from '../simulation/laws/plan-laws.js';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
+import { planGroup } from '../../../lib/core/plan/plan-group.js';
+import type { Plan } from '../../../lib/core/plan.js';
+import type { Standstill } from '../../simulation/laws/plan-laws.js';
 import type { Situated } from './arbitrary-features.js';
 import { booting, destroyed, NOON, V1 } from './planner-samples.js';
 

@@ -1,7 +1,7 @@
-import type { FunctionName } from '../../lib/core/deployment.js';
-import type { Clients } from '../../lib/local/clients.js';
-import type { Faults, ScriptedFaults } from '../../lib/local/faults/faults.js';
-import { currentInvocation } from '../../lib/local/lambda/invocation.js';
+import type { FunctionName } from '../../../lib/core/deployment.js';
+import type { Clients } from '../../../lib/local/clients.js';
+import type { Faults, ScriptedFaults } from '../../../lib/local/faults/faults.js';
+import { currentInvocation } from '../../../lib/local/lambda/invocation.js';
 
 /** An SDK call of a function, on its way. */
 export interface Call {

@@ -1,10 +1,10 @@
-import { type InstanceId, type VolumeId, volumeId } from '../../lib/core/base/ids.js';
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { HealthReport, InstanceRecord } from '../../lib/core/member/instance.js';
-import type { Plan, VolumeAction } from '../../lib/core/plan.js';
-import type { Revision } from '../../lib/core/spec/group-spec.js';
-import { diskReport, disksOn } from '../../lib/core/volumes/disks.js';
-import type { VolumeDescription } from '../../lib/core/volumes/volume.js';
+import { type InstanceId, type VolumeId, volumeId } from '../../../lib/core/base/ids.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { HealthReport, InstanceRecord } from '../../../lib/core/member/instance.js';
+import type { Plan, VolumeAction } from '../../../lib/core/plan.js';
+import type { Revision } from '../../../lib/core/spec/group-spec.js';
+import { diskReport, disksOn } from '../../../lib/core/volumes/disks.js';
+import type { VolumeDescription } from '../../../lib/core/volumes/volume.js';
 import type { Machine } from './planner-machines.js';
 
 /** Volumes that are made, given to instances and released again, on the time that they are told. */

@@ -1,12 +1,12 @@
 import { paginateListExecutions, StopExecutionCommand } from '@aws-sdk/client-sfn';
-import type { SpecDocument } from '../../lib/app/api-types.js';
-import type { Json } from '../../lib/core/base/json.js';
-import type { StateMachineName } from '../../lib/core/deployment.js';
-import type { RolloutStatus } from '../../lib/core/rollout.js';
-import type { InstanceSight } from '../../lib/local/ec2/index.js';
-import { stateMachineArn as machineArn } from '../../lib/local/states/local-states.js';
+import type { SpecDocument } from '../../../lib/app/api-types.js';
+import type { Json } from '../../../lib/core/base/json.js';
+import type { StateMachineName } from '../../../lib/core/deployment.js';
+import type { RolloutStatus } from '../../../lib/core/rollout.js';
+import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import { stateMachineArn as machineArn } from '../../../lib/local/states/local-states.js';
+import type { World } from '../world.js';
 import { cattle } from './scenario-specs.js';
-import type { World } from './world.js';
 
 /** Quick boots, so that a roll of three is a story of a minute. */
 export const QUICK = {

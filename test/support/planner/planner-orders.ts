@@ -1,11 +1,11 @@
-import { type InstanceId, orderId } from '../../lib/core/base/ids.js';
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { LaunchHold } from '../../lib/core/group/launch-hold.js';
-import type { DrainOrder } from '../../lib/core/group/order.js';
-import { NO_CAPACITY_MS } from '../../lib/core/plan/placement.js';
-import type { Action, Plan } from '../../lib/core/plan.js';
-import { isHeld } from '../../lib/core/rollout.js';
-import type { Market } from '../../lib/core/spec/group-spec.js';
+import { type InstanceId, orderId } from '../../../lib/core/base/ids.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { LaunchHold } from '../../../lib/core/group/launch-hold.js';
+import type { DrainOrder } from '../../../lib/core/group/order.js';
+import { NO_CAPACITY_MS } from '../../../lib/core/plan/placement.js';
+import type { Action, Plan } from '../../../lib/core/plan.js';
+import { isHeld } from '../../../lib/core/rollout.js';
+import type { Market } from '../../../lib/core/spec/group-spec.js';
 
 /** EC2 had no room there. */
 export const noRoomIn = (subnet: string, market: Market | undefined, now: number): LaunchHold => ({

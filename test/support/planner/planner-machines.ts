@@ -1,12 +1,12 @@
-import { type InstanceId, instanceId, type LogicalId, type OrderId } from '../../lib/core/base/ids.js';
+import { type InstanceId, instanceId, type LogicalId, type OrderId } from '../../../lib/core/base/ids.js';
 import {
   type HealthReport,
   type InstanceDescription,
   type InstanceRecord,
   type InstanceState,
   isLive,
-} from '../../lib/core/member/instance.js';
-import type { Market, Revision } from '../../lib/core/spec/group-spec.js';
+} from '../../../lib/core/member/instance.js';
+import type { Market, Revision } from '../../../lib/core/spec/group-spec.js';
 
 /** EC2's code for an instance that a person stopped. */
 const BY_A_PERSON = 'Client.UserInitiatedShutdown';

@@ -1,6 +1,6 @@
-import type { InstanceSight } from '../../lib/local/ec2/index.js';
+import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import type { Plane, World } from '../world.js';
 import { cattle } from './scenario-specs.js';
-import type { Plane, World } from './world.js';
 
 /** The group id that a scenario's own group, the other control plane's and the old cluster's may share. */
 export const SHARED_GROUP = 'web';

@@ -1,6 +1,6 @@
-import type { ClusterTruth } from '../../lib/local/models/index.js';
-import { majorityOf } from '../../lib/local/models/leadership.js';
-import type { World } from './world.js';
+import type { ClusterTruth } from '../../../lib/local/models/index.js';
+import { majorityOf } from '../../../lib/local/models/leadership.js';
+import type { World } from '../world.js';
 
 /** The one cluster of this software that decides, or the last that there was. */
 export const clusterOf = (world: World, software: string): ClusterTruth => {

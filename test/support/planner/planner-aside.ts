@@ -1,5 +1,5 @@
-import { instanceId } from '../../lib/core/base/ids.js';
-import type { AsideAs, SetAside } from '../../lib/core/member/set-aside.js';
+import { instanceId } from '../../../lib/core/base/ids.js';
+import type { AsideAs, SetAside } from '../../../lib/core/member/set-aside.js';
 
 /** What users set aside for so many milliseconds. */
 export const asideFor = (

@@ -1,12 +1,12 @@
-import { ENVIRONMENT, type FunctionName, type StateMachineName } from '../../lib/core/deployment.js';
-import type { Place, Template } from '../../lib/local/account/template-values.js';
-import { TemplateValues } from '../../lib/local/account/template-values.js';
-import { type AlarmDefinition, alarmFromTemplate } from '../../lib/local/cloudwatch/alarm.js';
-import { arnOf, LOCAL_ACCOUNT, LOCAL_REGION } from '../../lib/local/place.js';
-import { queueArn } from '../../lib/local/sqs/local-sqs.js';
-import { type PolicyEvaluator, policyEvaluator } from './policy-evaluator.js';
-import { type Synthesized, synthesizedWith } from './synthesized.js';
-import { uncounted } from './work.js';
+import { ENVIRONMENT, type FunctionName, type StateMachineName } from '../../../lib/core/deployment.js';
+import type { Place, Template } from '../../../lib/local/account/template-values.js';
+import { TemplateValues } from '../../../lib/local/account/template-values.js';
+import { type AlarmDefinition, alarmFromTemplate } from '../../../lib/local/cloudwatch/alarm.js';
+import { arnOf, LOCAL_ACCOUNT, LOCAL_REGION } from '../../../lib/local/place.js';
+import { queueArn } from '../../../lib/local/sqs/local-sqs.js';
+import { type PolicyEvaluator, policyEvaluator } from '../policy-evaluator.js';
+import { type Synthesized, synthesizedWith } from '../synthesized.js';
+import { uncounted } from '../work.js';
 
 /** A control plane's synthesized template with the physical names that it gets in the local cloud. */
 export interface PlaneTemplate {

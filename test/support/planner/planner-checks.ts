@@ -1,8 +1,8 @@
-import type { InstanceId } from '../../lib/core/base/ids.js';
-import { type HealthReport, type InstanceRecord, isLive } from '../../lib/core/member/instance.js';
-import { afterCheck, isProved } from '../../lib/core/rollout/prove.js';
-import type { Rollout } from '../../lib/core/rollout.js';
-import type { Updating } from '../../lib/core/spec/group-spec.js';
+import type { InstanceId } from '../../../lib/core/base/ids.js';
+import { type HealthReport, type InstanceRecord, isLive } from '../../../lib/core/member/instance.js';
+import { afterCheck, isProved } from '../../../lib/core/rollout/prove.js';
+import type { Rollout } from '../../../lib/core/rollout.js';
+import type { Updating } from '../../../lib/core/spec/group-spec.js';
 
 export interface Checked {
   readonly records: readonly InstanceRecord[];

@@ -1,7 +1,7 @@
 /** Groups of four to six cattle in which several kinds of stand-in meet, which `situatedOf` rarely has. */
 
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import type { InstanceRecord } from '../../lib/core/member/instance.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { choicesOf, type Situated } from './arbitrary-features.js';
 import {
   type Change,

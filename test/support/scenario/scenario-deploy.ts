@@ -1,21 +1,21 @@
-import { awsRuntime } from '../../lambdas/runtime.js';
-import { TASKS, type Task } from '../../lambdas/tasks.js';
-import { documentName } from '../../lib/aws/ssm-node-shell.js';
+import { awsRuntime } from '../../../lambdas/runtime.js';
+import { TASKS, type Task } from '../../../lambdas/tasks.js';
+import { documentName } from '../../../lib/aws/ssm-node-shell.js';
 import {
   ENVIRONMENT,
   FUNCTIONS,
   type FunctionName,
   STATE_MACHINES,
   type StateMachineName,
-} from '../../lib/core/deployment.js';
-import { flavorRegistry, nodeDocuments } from '../../lib/flavors/index.js';
-import type { Clients } from '../../lib/local/clients.js';
-import { embeddedMetrics } from '../../lib/local/cloudwatch/embedded-metrics.js';
-import type { LocalCloud } from '../../lib/local/local-cloud.js';
-import { nameOf } from '../../lib/local/place.js';
-import type { FlavorRegistry } from '../../lib/ports/flavor.js';
-import type { Log } from '../../lib/ports/outbox.js';
-import type { Release } from './released.js';
+} from '../../../lib/core/deployment.js';
+import { flavorRegistry, nodeDocuments } from '../../../lib/flavors/index.js';
+import type { Clients } from '../../../lib/local/clients.js';
+import { embeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
+import type { LocalCloud } from '../../../lib/local/local-cloud.js';
+import { nameOf } from '../../../lib/local/place.js';
+import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
+import type { Log } from '../../../lib/ports/outbox.js';
+import type { Release } from '../released.js';
 import { TEST_DOCUMENTS } from './scenario-flavor.js';
 import type { PlaneTemplate } from './scenario-template.js';
 

@@ -1,7 +1,7 @@
-import type { InstanceId } from '../../lib/core/base/ids.js';
-import type { GroupRecord } from '../../lib/core/group/group-record.js';
-import { isRolling, type Rollout } from '../../lib/core/rollout.js';
-import { declaredSize, type Revision } from '../../lib/core/spec/group-spec.js';
+import type { InstanceId } from '../../../lib/core/base/ids.js';
+import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import { isRolling, type Rollout } from '../../../lib/core/rollout.js';
+import { declaredSize, type Revision } from '../../../lib/core/spec/group-spec.js';
 
 export const committed = ({ number, specHash, spec }: Revision) => ({
   number,

@@ -1,5 +1,5 @@
-import type { Pace, Rollout } from '../../lib/core/rollout.js';
-import { DEAD_AFTER_MS, isRolling } from '../../lib/core/rollout.js';
+import type { Pace, Rollout } from '../../../lib/core/rollout.js';
+import { DEAD_AFTER_MS, isRolling } from '../../../lib/core/rollout.js';
 
 /** An execution comes up, and a step takes, so long. */
 const START_MS = 1_000;
