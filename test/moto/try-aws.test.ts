@@ -28,7 +28,7 @@ describeOnMoto('a trial of an account', (step, server) => {
   const words = (...options: readonly string[]) => [
     '--import',
     'tsx',
-    'bench/aws/main.ts',
+    'test/account/main.ts',
     '--idle-minutes=0',
     ...options,
   ];

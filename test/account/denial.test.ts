@@ -6,11 +6,11 @@ import {
 } from '@aws-sdk/client-ec2';
 import { mockClient } from 'aws-sdk-client-mock';
 import { expect, it } from 'vitest';
-import { deployAllowed, isDeployed } from '../../../bench/aws/deploy-allowed.js';
-import { ask } from '../../../bench/aws/questions.js';
-import { isAsBelieved } from '../../../bench/aws/report.js';
-import { terminateProtected } from '../../../bench/aws/stop-protection.js';
-import { newTrail } from '../../../bench/aws/trail.js';
+import { deployAllowed, isDeployed } from './deploy-allowed.js';
+import { ask } from './questions.js';
+import { isAsBelieved } from './report.js';
+import { terminateProtected } from './stop-protection.js';
+import { newTrail } from './trail.js';
 
 const DENIED = 'is not authorized to perform this with an explicit deny in a service control policy';
 

@@ -26,7 +26,7 @@ import { ask } from './questions.js';
 import { outputOf } from './stacks.js';
 import { startExperiment } from './start-experiment.js';
 
-const BEFORE_APP = 'node --import tsx bench/aws/before-app.ts';
+const BEFORE_APP = 'node --import tsx test/account/before-app.ts';
 const REGISTRY = 'registry';
 /** An experiment takes a minute to begin, and EC2 waits for two. */
 const LONGEST_INTERRUPTION_MS = 600_000;

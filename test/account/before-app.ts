@@ -6,7 +6,7 @@ import { CfnTable } from 'aws-cdk-lib/aws-dynamodb';
 import { CfnFunction } from 'aws-cdk-lib/aws-lambda';
 import { Asset } from 'aws-cdk-lib/aws-s3-assets';
 import { CfnInclude } from 'aws-cdk-lib/cloudformation-include';
-import { releasedStack } from '../../test/moto/support/released-stack.js';
+import { releasedStack } from '../moto/support/released-stack.js';
 
 const app = new App();
 const templateFile = await releasedStack('0.1.0', String(app.node.getContext('released')));

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** Of this release, beside what a run hears AWS with. */
-export const OWN_APP = 'node --import tsx bench/aws/app.ts';
+export const OWN_APP = 'node --import tsx test/account/app.ts';
 /** What an app synthesised is below a run's folder: of this release, and of the one before. */
 export const OWN_OUTPUT = 'cdk.out';
 export const BEFORE_OUTPUT = 'before.out';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { whyInUse } from '../../../bench/aws/earlier-run.js';
+import { whyInUse } from './earlier-run.js';
 
 const now = Date.parse('2026-12-22T12:00:00Z');
 const here = { host: 'build/7', now, runs: (pid: number) => pid === 41 };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { checkBurst } from '../../../bench/aws/check-burst.js';
-import { ThrottledError } from '../../../lib/core/base/errors.js';
-import { scriptedShell } from '../../support/a-cluster.js';
+import { ThrottledError } from '../../lib/core/base/errors.js';
+import { scriptedShell } from '../support/a-cluster.js';
+import { checkBurst } from './check-burst.js';
 
 const failingAfter = (count: number, error: Error) => {
   const shell = scriptedShell();

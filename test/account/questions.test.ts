@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { BELIEFS } from '../../../bench/aws/beliefs.js';
-import { type Asked, askOfInstances } from '../../../bench/aws/questions.js';
-import { noNodes } from '../../../lib/local/ssm/commands.js';
-import { aCloud } from '../../local/a-cloud.js';
+import { noNodes } from '../../lib/local/ssm/commands.js';
+import { aCloud } from '../local/a-cloud.js';
+import { BELIEFS } from './beliefs.js';
+import { type Asked, askOfInstances } from './questions.js';
 
 it('measures ExpiresAfter on the local cloud, with the behaviour expected of AWS', async () => {
   const cloud = await aCloud();

@@ -1,13 +1,7 @@
 import { expect, it } from 'vitest';
-import {
-  lastAddresses,
-  ledgerDocument,
-  oneDocument,
-  registryDocument,
-  webDocument,
-} from '../../../bench/aws/documents.js';
-import { parseDocument } from '../../../lib/config/parse-document.js';
-import { flavorRegistry } from '../../../lib/flavors/index.js';
+import { parseDocument } from '../../lib/config/parse-document.js';
+import { flavorRegistry } from '../../lib/flavors/index.js';
+import { lastAddresses, ledgerDocument, oneDocument, registryDocument, webDocument } from './documents.js';
 
 const made = { stack: 'HoldfastTry', instanceType: 't3.micro' };
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { BELIEFS } from '../../../bench/aws/beliefs.js';
-import { type Belief, judge } from '../../../bench/aws/judge.js';
-import { MORE_BELIEFS } from '../../../bench/aws/more-beliefs.js';
-import { newTrail, type Trail } from '../../../bench/aws/trail.js';
+import { BELIEFS } from './beliefs.js';
+import { type Belief, judge } from './judge.js';
+import { MORE_BELIEFS } from './more-beliefs.js';
+import { newTrail, type Trail } from './trail.js';
 
 const belief = (expected: Belief['expected'], seen: string | number | undefined): Belief => ({
   name: 'it',
