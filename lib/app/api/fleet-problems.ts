@@ -4,11 +4,18 @@ import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';
 import { foreignNotices } from './foreign-notices.js';
 import { healthAgeProblems } from './health-age-problems.js';
+import { relapseNotices } from './relapse-notices.js';
 import { uploadProblems } from './upload-problems.js';
 
 type Finder = (runtime: Runtime, groups: readonly GroupSummary[]) => Promise<readonly FleetProblemView[]>;
 
-const FINDERS: readonly Finder[] = [healthAgeProblems, uploadProblems, foreignNotices, failureProblems];
+const FINDERS: readonly Finder[] = [
+  healthAgeProblems,
+  uploadProblems,
+  foreignNotices,
+  relapseNotices,
+  failureProblems,
+];
 
 /** The problems that no single group's record holds. */
 export const fleetProblems: Finder = async (runtime, groups) =>

@@ -23,6 +23,7 @@ import { followsLoad } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
 import { otherCounts } from '../../core/state/member-counts.js';
 import { worstFirst } from '../../core/state/problem.js';
+import { relapsingSince } from '../../core/state/relapse.js';
 import { storedWaits } from '../../core/state/stored-waits.js';
 import { SWEEP_MS } from '../../ports/outbox.js';
 import { asksNodes } from '../health/ask-flavor.js';
@@ -43,6 +44,7 @@ export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupSt
   const instancePlugin = instancePluginOf(state.revision.spec);
   const since = plan.divergence > 0 ? (before.divergentSince ?? now) : undefined;
   const until = plan.divergence === 0 && before.divergentSince !== undefined ? now : before.divergentUntil;
+  const relapsing = relapsingSince(before, plan.divergence > 0, now);
   const undecided = state.undecided === undefined ? before.undecided : undecidedDigest(state.undecided);
   const scheduled = scheduledDigest(state.records.filter(isPresent));
   return {
@@ -55,6 +57,7 @@ export const groupStatus = (state: PassState, plan: Plan, now: Instant): GroupSt
     divergence: plan.divergence,
     ...(since === undefined ? {} : { divergentSince: since }),
     ...(until === undefined ? {} : { divergentUntil: until }),
+    ...(relapsing === undefined ? {} : { relapsingSince: relapsing }),
     reasons: plan.reasons,
     ...(plan.reasonTags.length === 0 ? {} : { reasonTags: plan.reasonTags }),
     ...(plan.waits.length === 0 ? {} : { waits: storedWaits(plan.waits) }),

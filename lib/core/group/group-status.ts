@@ -52,6 +52,8 @@ interface StatusCounts {
   readonly divergentSince?: Instant;
   /** When it last stopped being divergent. */
   readonly divergentUntil?: Instant;
+  /** When an earlier divergence began, if every pause since was too short for a sweep to notice. */
+  readonly relapsingSince?: Instant;
   readonly outage?: Outage;
   readonly zoneFailure?: ZoneFailure;
   readonly churn?: ChurnMemory;

@@ -57,7 +57,11 @@ export const watchAlarms = (
     }
     divergentSince = divergent;
     for (const [group, since] of divergent)
-      if (now() - since >= DIVERGED_MS) alarms.set(`Divergence of "${group}"`, (it) => it.Group === group);
+      if (now() - since >= DIVERGED_MS)
+        alarms.set(
+          `Divergence of "${group}"`,
+          (it) => it.Group === group || (it.Name === 'diverging repeatedly' && it.Groups?.[0] === group),
+        );
     for (const [key, { isRefused }] of uploads)
       if (isRefused) alarms.set(`UploadsRefused for ${key}`, (it) => it.Diagnosis?.Resource === key);
     return alarms;

@@ -1,0 +1,30 @@
+import { inspect } from '../../core/state/advice/step.js';
+import { DIVERGED_AFTER_MS } from '../../core/state/group-state.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import type { Runtime } from '../runtime.js';
+import type { FleetProblemView } from '../views/api-views.js';
+import { commandsOf, stepView } from '../views/problem-views.js';
+import { iso } from './iso.js';
+
+/** Explains the alarm of a group that is divergent at every sweep, but whose short pauses keep it from being `diverged`. */
+export const relapseNotices = async (
+  { clock }: Pick<Runtime, 'clock'>,
+  groups: readonly GroupSummary[],
+): Promise<readonly FleetProblemView[]> =>
+  groups.flatMap(({ id, watch, status: { relapsingSince, divergentSince } }): readonly FleetProblemView[] => {
+    if (watch !== 'watched' || relapsingSince === undefined || divergentSince === undefined) return [];
+    const limit = clock.now() - DIVERGED_AFTER_MS;
+    if (relapsingSince > limit || divergentSince <= limit) return [];
+    const Steps = [stepView(inspect(`group events ${id}`, 'shows what happened'))];
+    return [
+      {
+        Level: 'notice',
+        Name: 'diverging repeatedly',
+        Cause: 'the group has been divergent again and again, with pauses of less than a minute',
+        Groups: [id],
+        Diagnosis: { Kind: 'diverging-repeatedly', Resource: id, Since: iso(relapsingSince) },
+        Steps,
+        Next: commandsOf(Steps),
+      },
+    ];
+  });
