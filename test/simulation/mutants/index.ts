@@ -364,7 +364,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'if (served) return member.health;',
     replace: "if (served) return member.health === 'healthy' ? 'healthy' : 'unhealthy';",
     rule: 'unknown',
-    seed: 12,
+    seed: 62,
   },
   {
     name: 'overlook that a member has lost a tag',

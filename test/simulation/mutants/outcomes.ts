@@ -115,6 +115,13 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     file: 'lib/core/plan/spot/advice-brake.ts',
     find: 'const PAUSE_MS = 3_600_000;',
     replace: 'const PAUSE_MS = 0;',
+    also: [
+      {
+        file: 'lib/core/plan/churn/churn.ts',
+        find: 'const PAUSE_MS = 15 * 60_000;',
+        replace: 'const PAUSE_MS = 0;',
+      },
+    ],
     rule: 'brake',
     series: 'mixed',
     seed: 54,
