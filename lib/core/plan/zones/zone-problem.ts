@@ -1,3 +1,4 @@
+import { untimed } from '../../base/plan-clock.js';
 import { EVACUATED_FOR_MS } from '../../group/evacuation.js';
 import type { Problem } from '../../state/problem.js';
 import type { Situation } from '../situation.js';
@@ -22,7 +23,8 @@ export const zoneProblem = (situation: Situation): Problem | undefined => {
     ...situation.zones.closed.values(),
     { zone, reason: '', at: 0, until: now.instant + EVACUATED_FOR_MS },
   ];
-  const { leaving } = zonesLeft({ ...group, evacuations }, revision, members, now.instant);
+  // No timer: this evacuation is only supposed, to count the members that it would move.
+  const { leaving } = zonesLeft({ ...group, evacuations }, revision, members, untimed(now));
   const movable = failed.filter(({ member }) => leaving.has(member.id)).length;
   const { holding, breaker } = situation.breaker;
   const ids = failed.map(({ member }) => member.id);
