@@ -257,6 +257,7 @@ export const GROUP_STORIES: Stories<GroupCause> = {
       world.others.terminate(member);
       return { passes: fault(world, { kind: 'late-effect', operation: 'RunInstances', ms: 86_400_000 }) };
     },
+    shows: /calls ec2:RunInstances, which is unanswered.* check AWS Health/,
     steps: ['wait'],
   },
 };

@@ -13,6 +13,7 @@ const RUN_COMMAND = [
 ];
 const TARGET_HEALTH = 'elasticloadbalancing:DescribeTargetHealth';
 const HEALTH_CHECKS = [...RUN_COMMAND, 'ec2:DescribeInstanceStatus', TARGET_HEALTH];
+const ORDERS = ['ec2:RunInstances', 'ec2:StartInstances', 'ec2:TerminateInstances', 'ec2:CreateVolume'];
 
 /** The actions whose failure leads to a problem, by its cause or else its name. */
 const CAUSED_BY: Readonly<Record<string, readonly string[]>> = {
@@ -28,6 +29,8 @@ const CAUSED_BY: Readonly<Record<string, readonly string[]>> = {
   'rollout-stuck': ['states:StartExecution', 'events:PutEvents'],
   'launch-denied': ['ec2:RunInstances'],
   'target-group-failing': [TARGET_HEALTH, 'elasticloadbalancing:RegisterTargets'],
+  // An order that stays open gives its group's divergence no cause of its own.
+  unknown: ORDERS,
 };
 
 /** Whether the item follows from the call, or is the same failure in another function. */
@@ -52,7 +55,7 @@ export const joinedByCalls = (entries: readonly Items[]): readonly Items[] =>
         .map((it): Items => (it === first ? [...it, ...others.flat()] : it));
     }, entries);
 
-/** Adds the failing calls to an entry's text, and puts the permissions that they lack before its steps. */
+/** Adds the failing calls to an entry's text, and puts the permissions that they lack before its steps. An entry without a cause gets their steps. */
 export const withCalls = (root: AttentionItem, items: Items): AttentionItem => {
   const calls = items.filter((it) => it !== root && it.Call !== undefined);
   if (calls.length === 0) return root;
@@ -61,7 +64,7 @@ export const withCalls = (root: AttentionItem, items: Items): AttentionItem => {
   return {
     ...root,
     Cause: [root, ...calls].map(({ Cause }) => Cause).join('; '),
-    Steps: [...denials, root].flatMap(stepsOf),
+    Steps: (root.Diagnosis?.Kind === 'unknown' ? calls : [...denials, root]).flatMap(stepsOf),
     ...(root.Diagnosis && { Diagnosis: { ...root.Diagnosis, Since } }),
   };
 };
