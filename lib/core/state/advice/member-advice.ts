@@ -207,6 +207,7 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
   ],
   'reboot-scheduled': (it) => [
     wait('EC2 interrupts them briefly, and Holdfast replaces only those that stay unhealthy', it.retryAt),
+    describe(it),
     replaceEarly(it),
   ],
   'instance-retained': (it) => [
