@@ -1,8 +1,9 @@
+import { FUNCTION_SHAPES } from '../../core/deployment.js';
 import { usage } from '../failure.js';
 import { NoAnswerError, type Transport } from './target.js';
 
-/** Longer than the group API's own limit of 60 s. */
-const ANSWER_WITHIN_MS = 70_000;
+/** Longer than the group API's own limit. */
+const ANSWER_WITHIN_MS = (FUNCTION_SHAPES['group-api'].timeoutSeconds + 10) * 1000;
 
 /** With these errors the request was never sent, so it had no effect. */
 const NOT_SENT = new Set([
