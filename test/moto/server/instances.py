@@ -180,12 +180,14 @@ def status(self):
 
 
 def describe_instance_status(self, instance_ids, include_all_instances, filters):
-    """moto lets filters of checks pass."""
+    """moto lets filters of checks pass, and schedules no events."""
     of_checks = {"instance-status.status": "instance_status", "system-status.status": "system_status"}
     asked = {it["name"]: it["values"] for it in filters or []}
-    unknown = set(asked) - {*of_checks, "instance-state-name", "instance-state-code"}
+    unknown = set(asked) - {*of_checks, "instance-state-name", "instance-state-code", "event.code"}
     if unknown:
         raise NotImplementedError(f"filters {unknown} of DescribeInstanceStatus")
+    if "event.code" in asked:
+        return []
     passes = lambda it, name: getattr(it, of_checks[name])["Status"] in asked[name]
     found = own["describe_status"](self, instance_ids, include_all_instances, filters)
     return [it for it in found if all(passes(it, name) for name in asked if name in of_checks)]

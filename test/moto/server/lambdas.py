@@ -24,11 +24,8 @@ class Function:
     def create(aws, wanted):
         only(wanted, "FunctionName", "Code", "RecursiveLoop", *Function.KNOWN)
         name = wanted.get("FunctionName") or aws.name(64)
-        settings = {k: v for k, v in wanted.items() if k in Function.KNOWN and k != "Tags"}
-        settings["Timeout"] = int(wanted.get("Timeout", 3))
-        settings["MemorySize"] = int(wanted.get("MemorySize", 128))
         Function.fits(wanted)
-        answer = aws.lambda_.create_function(FunctionName=name, Code=wanted["Code"], **settings)
+        answer = aws.lambda_.create_function(FunctionName=name, Code=wanted["Code"], **Function.settings(wanted))
         return name, {"Arn": answer["FunctionArn"]}
 
     def update(aws, ref, wanted, old, attributes):
@@ -39,9 +36,14 @@ class Function:
             aws.lambda_.update_function_code(FunctionName=ref, **wanted["Code"])
         aws.lambda_.update_function_configuration(
             FunctionName=ref,
-            **{k: v for k, v in wanted.items() if k in Function.KNOWN and k not in ("Tags", "Architectures")},
+            **{k: v for k, v in Function.settings(wanted).items() if k != "Architectures"},
         )
         return ref, attributes
+
+    def settings(wanted):
+        """A `Ref` to a parameter of type Number is a string, which CloudFormation converts to the property's type."""
+        given = {k: v for k, v in wanted.items() if k in Function.KNOWN and k != "Tags"}
+        return {**given, "Timeout": int(wanted.get("Timeout", 3)), "MemorySize": int(wanted.get("MemorySize", 128))}
 
     def fits(wanted):
         """Lambda counts the variables as JSON, which its message shows: "exceeded the 4KB limit. String measured: {…}"."""

@@ -101,8 +101,10 @@ def of_ec2(action, p, region, path):
 
 def of_dynamodb(action, p, region, path):
     index = f"/index/{p['IndexName']}" if "IndexName" in p else ""
+    item = p.get("Key") or p.get("Item")
+    keys = {"dynamodb:LeadingKeys": [item["pk"]["S"]]} if item else {}
     for it in p.get("RequestItems") or [p["TableName"]]:
-        yield f"dynamodb:{action}", arn("dynamodb", region, f"table/{it}{index}"), {}
+        yield f"dynamodb:{action}", arn("dynamodb", region, f"table/{it}{index}"), keys
 
 
 def of_sqs(action, p, region, path):
@@ -136,7 +138,7 @@ def of_s3(action, p, region, path):
     if key:
         yield of_object[action], f"arn:aws:s3:::{bucket}/{unquote(key)}", {}
     else:
-        yield "s3:ListBucket", f"arn:aws:s3:::{bucket}", {}
+        yield "s3:ListBucketVersions" if "versions" in p else "s3:ListBucket", f"arn:aws:s3:::{bucket}", {}
 
 
 def of_keys(action, p, names, region):
