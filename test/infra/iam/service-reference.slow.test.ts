@@ -135,7 +135,7 @@ const LEFT_OUT: readonly (readonly [actions: string, types: string, reason: stri
     'accesspointobject',
     'buckets are addressed directly',
   ],
-  ['s3:ListBucket', 'accesspoint', 'buckets are addressed directly'],
+  ['s3:ListBucket s3:ListBucketVersions', 'accesspoint', 'buckets are addressed directly'],
   ['ssm:SendCommand', 'bucket', "a command's output is not written to S3"],
   ['ssm:SendCommand', 'managed-instance', 'nodes outside EC2 get commands through their instance plugin'],
   ['states:DescribeExecution', 'express', 'both state machines are standard workflows'],
