@@ -184,7 +184,7 @@ describe('every view of a group agrees with the others and with the cloud', () =
       );
       expect(
         (await world.api('Group.CommitGroup', { Spec: web('ami-0def'), Pretend: true })).Warnings,
-      ).toEqual(warning);
+      ).toEqual([...warning, expect.stringMatching(/^Undoes the rollback at .* \(revision 4\)/)]);
       await expect(world.api('Group.Rollback', { ID: 'web', Pretend: true })).rejects.toThrow(
         /revision 4 was a rollback already$/,
       );
