@@ -44,8 +44,6 @@ describe.each([
         last = planned(carriedOut(last, round));
         wasted.push(...destroyed(last.plan).filter((id) => id.startsWith('i-new')));
       }
-      // A plan does not count the room that its own terminations free for pets, so their first launches may be from the steady revision.
-      const isPets = first.given.revision.spec.allocation.kind !== 'size';
-      return wasted.find((id) => !(isPets && id.startsWith('i-new-1-')));
+      return wasted[0];
     }));
 });
