@@ -37,7 +37,8 @@ run_logged() {
   tail --pid="$running" --sleep-interval=0.2 --lines=+1 --follow "$log" &
   shown=$!
   $priority "$@" >"$log" 2>&1 || code=$?
-  kill "$running"
+  # Until it has become `sleep`, the child is a copy of this shell, which would run the EXIT trap on any other signal.
+  { kill -KILL "$running" && wait "$running"; } 2>/dev/null || true
   wait "$shown" || true
   return "$code"
 }
@@ -114,6 +115,15 @@ in_background() {
   ) >"$output" 2>&1 &
   set +m
   lanes+=("$! $output")
+}
+
+# in_halves FIRST SECOND COMMAND…: runs a command that uses one core twice at once, with the words of FIRST and of SECOND appended.
+in_halves() {
+  local first second
+  read -ra first <<<"$1"
+  read -ra second <<<"$2"
+  in_background step "${@:3}" "${second[@]}"
+  step "${@:3}" "${first[@]}"
 }
 
 retry_failed_files() {

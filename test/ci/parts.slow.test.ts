@@ -38,3 +38,15 @@ it.runIf(process.platform === 'linux')(
     expect(shell(`touch new && ${COMMIT} && bash slow`).ran).toEqual(['good', 'bad', 'absent']);
   },
 );
+
+it.runIf(process.platform === 'linux').each(["'1 = 1' '1 = 2'", "'1 = 2' '1 = 1'"])(
+  'fails a part if one of its halves %s fails',
+  (halves) => {
+    const { status, stdout } = spawnSync(
+      'bash',
+      ['-euo', 'pipefail', '-c', `. .ci/steps.sh; in_halves ${halves} test; finish`],
+      { cwd: new URL('../..', import.meta.url), encoding: 'utf8' },
+    );
+    expect([status, stdout.trim().split('\n').at(-1)]).toEqual([1, '1 passed, 1 failed']);
+  },
+);
