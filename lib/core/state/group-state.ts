@@ -159,7 +159,11 @@ const problemsOf = (facts: StateFacts, now: Instant): readonly Problem[] => {
   if (found.every(({ name }) => isWarning(name))) return worstFirst([...found, ...diverged(facts, now)]);
   const sorted = worstFirst(found);
   const blockers = sorted.filter(({ name }) => !isWarning(name));
-  if (!status.outage?.overdue || !blockers.every(({ name }) => ABOUT_LAUNCHES.includes(name))) return sorted;
+  // `status` shows `not observed` once for the fleet, which does not explain the group's own alarm.
+  const isUnexplained = blockers.every(
+    ({ name }) => name === 'not observed' || (status.outage?.overdue && ABOUT_LAUNCHES.includes(name)),
+  );
+  if (!isUnexplained) return sorted;
   // The cause names the state, so it stays first.
   return [...blockers, ...diverged(facts, now), ...sorted.slice(blockers.length)];
 };

@@ -78,6 +78,12 @@ describe('groupState', () => {
     );
   });
 
+  it('still reports a long divergence while the fleet is not observed', () => {
+    expect(named({ divergentSince: NOW - 10 * MINUTE }, { converged: false, unobservedSince: 0 })).toMatch(
+      /^not observed \| blocked \| not observed\W+diverged$/,
+    );
+  });
+
   it('forgets the problems of a revision as soon as another is committed', () => {
     const rollout = { status: 'paused', stuck: true } as const;
     expect(named({ rollout })).toBe('rollout failed | blocked | rollout failed');
