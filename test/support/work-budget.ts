@@ -6,7 +6,7 @@ import { WORK_MS, type Work } from './work.js';
 
 export const WORK_DIRECTORY = 'TEST_WORK_DIRECTORY';
 
-/** With the time to load the code, this is just under 80 % of release 0.4.0's CPU time. Change it only with a result of `npm run bench:tests`. */
+/** Keeps `npm test` near the CPU time of the last release. Change it only with a result of `npm run bench:tests`. */
 const BUDGET_SECONDS = 150;
 
 const LISTED_FILES = 10;
