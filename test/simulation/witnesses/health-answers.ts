@@ -7,7 +7,7 @@ type Ports = Pick<Runtime, 'flavors' | 'instances' | 'targetGroups'>;
 export class HealthAnswers {
   /** Instances whose last health check had no answer, or one without a verdict. */
   readonly unknown = new Set<string>();
-  /** Instances that a flavor has ever found healthy. */
+  /** Instances that a flavor has ever found healthy by its whole check. */
   readonly answered = new Set<string>();
   /** The reasons that flavors have given for a member list that cannot be read. */
   readonly unreadable = new Set<string>();
@@ -59,12 +59,17 @@ export class HealthAnswers {
   #watchFlavor(flavor: Flavor): Flavor {
     return {
       ...flavor,
-      judge: (...question) => {
-        const reports = flavor.judge(...question);
+      judge: (properties, context, members, answer) => {
+        const reports = flavor.judge(properties, context, members, answer);
         for (const [id, { health }] of reports)
           if (health === 'unknown') this.unknown.add(id);
           else this.unknown.delete(id);
-        for (const [id, { health }] of reports) if (health === 'healthy') this.answered.add(id);
+        // An outdated member can be healthy by EC2's status checks alone, which is no answer of its node.
+        const asCurrent = members.map(({ outdated: _, ...member }) => member);
+        const strict = members.some(({ id, outdated }) => outdated && !this.answered.has(id))
+          ? flavor.judge(properties, context, asCurrent, answer)
+          : reports;
+        for (const [id, { health }] of strict) if (health === 'healthy') this.answered.add(id);
         return reports;
       },
       members: (...question) => {
