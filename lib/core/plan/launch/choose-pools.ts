@@ -26,10 +26,17 @@ export interface PoolChooser {
   readonly choose: (revision: Revision, count: number, pools?: readonly Pool[]) => readonly Chosen[];
 }
 
-/** `replaced`: the members that get a stand-in, each in its own market. */
-export const poolChooser = (situation: Situation, replaced: ReadonlySet<InstanceId>): PoolChooser => {
+/**
+ * `replaced`: the members that get a stand-in, each in its own market. If a plan only fills empty places, those members still hold their
+ * market. Otherwise a place would wait for capacity in a market that it does not need.
+ */
+export const poolChooser = (
+  situation: Situation,
+  replaced: ReadonlySet<InstanceId>,
+  onlyFills = false,
+): PoolChooser => {
   const zones = new Map(zonesInUse(situation, replaced));
-  const there = { ...marketsThere(situation, replaced) };
+  const there = { ...marketsThere(situation, onlyFills ? new Set() : replaced) };
   const ranks = spotRanks(situation);
   const limited = imageLimiter(situation);
 

@@ -53,7 +53,7 @@ export const launchCattle = (situation: Situation, replacements: Replacements): 
   const ordered = onOrder(situation) > 0 ? `, ${onOrder(situation)} on order` : '';
   const extra = filled + count > size ? `, ${filled + count - size} to stand in` : '';
   const reason = `${present} of ${size} present${ordered}${extra}${launchNote(situation, replacements)}`;
-  const chooser = poolChooser(situation, new Set(replaced.keys()));
+  const chooser = poolChooser(situation, new Set(replaced.keys()), filled + count <= size);
   const parts = batchesOf(admitted).map((batch) => launchFrom(situation, batch, reason, chooser));
   return {
     actions: parts.flatMap((part) => part.actions),
