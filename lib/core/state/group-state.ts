@@ -190,10 +190,11 @@ const ABOUT_LAUNCHES: readonly ProblemName[] = ['no capacity', 'launches failing
 /** Returns the notices of a watched group. A notice changes neither its state nor an exit code. */
 export const noticesOf = (facts: StateFacts, now: Instant): readonly Problem[] => {
   const { notices = [], overriddenUntil: retryAt = 0, unobserved } = facts.status;
-  if (facts.watch !== 'watched' || (unobserved ?? facts.unobservedSince) !== undefined) return [];
+  if (facts.watch !== 'watched') return [];
+  const isFresh = isCurrent(facts) && (unobserved ?? facts.unobservedSince) === undefined;
   const isOverridden = facts.breaker.openSince !== undefined && now < retryAt;
   return [
-    ...(isCurrent(facts) ? notices : []),
+    ...(isFresh ? notices : []),
     ...problem(
       'breaker overridden',
       isOverridden && `many instances failed at once, and the breaker is overridden until ${iso(retryAt)}`,
