@@ -21,6 +21,8 @@ export const checkSilentEnd = (
 ): void => {
   const { truth, blindMs, health, check } = parts;
   if (!health.unknown.has(sight.id) || !isSilent(parts, sight)) return;
+  // If an outage kept every check from seeing the member healthy, it is a failed launch. Its first passed check ends this exception.
+  if (!health.answered.has(sight.id)) return;
   const serving = live.filter(
     ({ id }) => truth.isAvailable(id) || (truth.wasAvailable(id) && truth.unchangedFor(id) <= blindMs),
   ).length;
