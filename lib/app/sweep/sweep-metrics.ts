@@ -1,7 +1,7 @@
 import type { Instant } from '../../core/base/ids.js';
 import { inFlight } from '../../core/base/in-flight.js';
 import { type GroupEvent, groupEvent } from '../../core/group/group-event.js';
-import { DIVERGED_AFTER_MS, groupState, storedFacts } from '../../core/state/group-state.js';
+import { DIVERGED_AFTER_MS, groupState, isCurrent, storedFacts } from '../../core/state/group-state.js';
 import { plural } from '../../core/text/plural.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import { type Metric, SWEEP_MS } from '../../ports/outbox.js';
@@ -22,7 +22,7 @@ export const publishMetrics = async (
 ): Promise<void> => {
   const watched = groups.filter((group) => group.watch === 'watched');
   const divergent = watched.filter((group) => group.status.divergence > 0);
-  const stuck = watched.filter((group) => group.status.rollout?.stuck).length;
+  const stuck = watched.filter((group) => isCurrent(group) && group.status.rollout?.stuck).length;
   const lost = watched.filter((group) => group.status.quorumLost !== undefined).length;
   const late = watched.filter(({ status }) => (status.backupLateAt ?? now) < now).length;
   const ending = watched.filter((group) => group.status.certificate !== undefined).length;

@@ -93,7 +93,7 @@ export const groupState = (facts: StateFacts, now: Instant): GroupState => {
 type Passed = Pick<GroupRecord, 'wake' | 'seen' | 'revision' | 'status'>;
 
 /** The last pass planned for the declared revision. */
-const isCurrent = ({ revision, status }: Pick<Passed, 'revision' | 'status'>): boolean =>
+export const isCurrent = ({ revision, status }: Pick<Passed, 'revision' | 'status'>): boolean =>
   (status.revision ?? revision) === revision;
 
 /** Whether the status is current: the last pass saw the latest wake and the current revision, and no order is open. */
