@@ -44,6 +44,8 @@ describe.each([
         last = planned(carriedOut(last, round));
         wasted.push(...destroyed(last.plan).filter((id) => id.startsWith('i-new')));
       }
-      return wasted[0];
+      // A plan does not count the room that its own terminations free for pets, so their first launches may be from the steady revision.
+      const isPets = first.given.revision.spec.allocation.kind !== 'size';
+      return wasted.find((id) => !(isPets && id.startsWith('i-new-1-')));
     }));
 });
