@@ -7,8 +7,8 @@ import { carriedOut, planned, played } from '../../support/planner/planner-round
 import { destroyed, NOON } from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
-/** These groups have a stand-in beyond the maximum size during a rollout, or a Spot exchange that a scale-in would not complete. */
-const RARE: [number][] = [[29_943], [30_928], [46_165], [14_963], [17_743]];
+/** These groups have a stand-in beyond the maximum size during a rollout, a Spot exchange that a scale-in would not complete, or a duplicate pet as canary. */
+const RARE: [number][] = [[29_943], [30_928], [46_165], [14_963], [17_743], [42_698_003]];
 
 describe.each([
   ['any group', situatedOf, thoroughly(5_000, 300)],
@@ -44,8 +44,6 @@ describe.each([
         last = planned(carriedOut(last, round));
         wasted.push(...destroyed(last.plan).filter((id) => id.startsWith('i-new')));
       }
-      // A plan does not count the room that its own terminations free for pets, so their first launches may be from the steady revision.
-      const isPets = first.given.revision.spec.allocation.kind !== 'size';
-      return wasted.find((id) => !(isPets && id.startsWith('i-new-1-')));
+      return wasted[0];
     }));
 });

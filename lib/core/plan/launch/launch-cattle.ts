@@ -1,7 +1,5 @@
 import { isUnreached } from '../../member/unreached.js';
 import type { Action } from '../../plan.js';
-import { rolloutFacts } from '../../rollout/rollout-facts.js';
-import { isHeld } from '../../rollout.js';
 import type { Pool } from '../../spec/group-spec.js';
 import { deferred, launchWait, quiet, type Wait } from '../../wait.js';
 import { type Headcount, headcount } from '../headcount.js';
@@ -21,7 +19,7 @@ import {
 } from './launch-causes.js';
 import { breakerPace, limitOf } from './launch-limit.js';
 import { whyNotPlaced } from './launch-problems.js';
-import { type LaunchSource, launchSources, noMoreDeclared } from './launch-revision.js';
+import { freedForDeclared, type LaunchSource, launchSources, noMoreDeclared } from './launch-revision.js';
 import { silentSubnets, subnetsForStandIns } from './silent-subnets.js';
 
 /** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
@@ -125,7 +123,7 @@ const withRevisions = (
 ): readonly Sourced[] => {
   const sourced: Sourced[] = [];
   let room = situation.roll?.room ?? Number.POSITIVE_INFINITY;
-  let freed = Number.isFinite(room) ? freedForDeclared(situation) : 0;
+  let freed = freedForDeclared(situation);
   for (const demand of demands) {
     const rest = Math.max(0, demand.count - room);
     const later = mayUseSteady(situation, demand.row) ? Math.min(rest, freed) : rest;
@@ -138,15 +136,6 @@ const withRevisions = (
   }
   return sourced;
 };
-
-/**
- * The room for the declared revision that this plan's removals free. The next plan has it, and a running rollout would then terminate
- * at once an instance of the steady revision.
- */
-const freedForDeclared = ({ group, members, roll }: Situation): number =>
-  roll === undefined || isHeld(roll.rollout)
-    ? 0
-    : Math.max(0, roll.cap - rolloutFacts(members, group).fresh - roll.room);
 
 const atPace = (situation: Situation, sourced: readonly Sourced[], waits: Wait[]): readonly Sourced[] => {
   const admitted: Sourced[] = [];

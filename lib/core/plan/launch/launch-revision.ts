@@ -14,6 +14,7 @@
 import type { Classified } from '../../member/classify.js';
 import type { Plan } from '../../plan.js';
 import { fallbackLimitOf } from '../../revision/fallback-limit.js';
+import { rolloutFacts } from '../../rollout/rollout-facts.js';
 import { isHeld, waitsForApproval } from '../../rollout.js';
 import type { Revision } from '../../spec/group-spec.js';
 import { type Blocker, deferred, launchWait, type Wait } from '../../wait.js';
@@ -57,6 +58,15 @@ export const launchSources = (
   const why = `${blocker.why}, and its committer may not use revision ${steady.number}`;
   return { sources, waits: allowed === rest ? [] : [launchWait(rest - allowed, { ...blocker, why })] };
 };
+
+/**
+ * The room for the declared revision that this plan's removals free. The next plan has it, and a running rollout would then terminate
+ * at once an instance of the steady revision.
+ */
+export const freedForDeclared = ({ group, members, roll }: Situation): number =>
+  roll === undefined || !Number.isFinite(roll.room) || isHeld(roll.rollout)
+    ? 0
+    : Math.max(0, roll.cap - rolloutFacts(members, group).fresh - roll.room);
 
 export const noMoreDeclared = ({ roll }: Situation): Blocker =>
   deferred('rollout', whyNoMore(roll), { until: roll?.rollout.waitUntil });

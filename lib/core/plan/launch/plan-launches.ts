@@ -15,7 +15,13 @@ import { lastEndedBySlot, lastEndedNote, unproved } from './last-ended.js';
 import { launchCattle } from './launch-cattle.js';
 import { breakerPace, limitOf, withinLimit } from './launch-limit.js';
 import { whyNotPlaced } from './launch-problems.js';
-import { type LaunchSource, lastRunSource, launchSources } from './launch-revision.js';
+import {
+  freedForDeclared,
+  type LaunchSource,
+  lastRunSource,
+  launchSources,
+  noMoreDeclared,
+} from './launch-revision.js';
 import { launchesBlocker } from './never-listed.js';
 import { seedFirst } from './seed-first.js';
 
@@ -44,7 +50,9 @@ export const planLaunches = (situation: Situation, replacements: Replacements): 
 };
 
 const launchPets = (situation: Situation): PartialPlan => {
-  const waits = [...occupiedPlaces(situation)];
+  const occupied = occupiedPlaces(situation);
+  const predecessor = deferred('predecessor', 'its last instance is not terminated yet');
+  const waits = occupied.length === 0 ? [] : [quiet(launchWait(occupied, predecessor))];
   const empty = seedFirst(situation, withDataFirst(situation, emptySlots(situation)), waits);
   if (empty.length === 0) return { actions: [], waits };
   const sources = admitPets(situation, empty, waits);
@@ -116,6 +124,10 @@ const admitPets = (situation: Situation, empty: readonly LogicalId[], waits: Wai
       deferred('ceiling', 'instances that are no longer declared must be terminated first'),
     ),
   ];
+  // The place of a terminated pet keeps the room that it frees. An undeclared or duplicate pet leaves no such place.
+  const freed = freedForDeclared(situation) - occupiedPlaces(situation).length;
+  const later = slots.splice(situation.roll?.room ?? 0, Math.max(0, freed));
+  if (later.length > 0) waits.push(quiet(launchWait(later, noMoreDeclared(situation))));
   const shared = launchSources(situation, slots.length);
   const sources = new Map<LogicalId, LaunchSource>();
   const added = addedPlaces(situation, slots);
@@ -140,19 +152,17 @@ const addedPlaces = (situation: Situation, empty: readonly LogicalId[]): Readonl
 };
 
 /** The places of pets that are being terminated. */
-const occupiedPlaces = (situation: Situation): readonly Wait[] => {
+const occupiedPlaces = (situation: Situation): readonly LogicalId[] => {
   const slots = situation.members.flatMap(({ bucket, member: { logicalId: slot } }) =>
     (bucket === 'leaving' || bucket === 'ending') && slot !== undefined && situation.declared.has(slot)
       ? slot
       : [],
   );
   if (slots.length === 0) return [];
-  const empty = notIn(
+  return notIn(
     [...new Set(slots)],
     new Set(staying(situation).flatMap(({ member }) => member.logicalId ?? [])),
   );
-  const blocker = deferred('predecessor', 'its last instance is not terminated yet');
-  return empty.length === 0 ? [] : [quiet(launchWait(empty, blocker))];
 };
 
 const notIn = (slots: readonly LogicalId[], others: ReadonlySet<LogicalId>): readonly LogicalId[] =>

@@ -33,12 +33,13 @@ it('documents the table of launch causes in the protocol', () => {
 });
 
 describe('a rollout that allows no more of its revision', () => {
-  const planned = (phase: Partial<Rollout>, members: readonly InstanceRecord[]) => {
-    const steady = revisionOf();
+  const planned = (phase: Partial<Rollout>, members: readonly InstanceRecord[], pets?: string[]) => {
+    const steady = revisionOf({ pets });
     const checkpoints = [{ atPercent: 30, wait: { kind: 'seconds', seconds: 3600 } }] as const;
     const revision = revisionOf({
+      pets,
       hash: V2,
-      repair: { launchFirst: true },
+      repair: { launchFirst: pets === undefined },
       updating: { maxSurge: count(1), maxFailures: 3, checkpoints },
     });
     const group = groupOf({
@@ -68,5 +69,15 @@ describe('a rollout that allows no more of its revision', () => {
     const { actions, waits } = planned({ phase: 'canary' }, [healthy('i-1'), healthy('i-2'), failed]);
     expect(actions).toMatchObject([{ kind: 'destroy', instance: 'i-3' }]);
     expect(waits.filter(({ work }) => work.kind === 'launch')).toMatchObject([{ reason: 'rollout' }]);
+  });
+
+  it('launches a missing pet from the steady revision while a failed canary is terminated', () => {
+    const failed = unhealthy('i-3', 20 * MINUTE, { configHash: V2, everHealthy: false, logicalId: 'c' });
+    const { actions } = planned(
+      { phase: 'canary' },
+      [healthy('i-1', { logicalId: 'a' }), failed],
+      ['a', 'b', 'c'],
+    );
+    expect(actions).toMatchObject([{ instance: 'i-3' }, { slot: 'b', steady: true }]);
   });
 });
