@@ -35,37 +35,31 @@ const web = (arn: string): SpecDocument => ({
   },
 });
 
-/**
- * `careful` needs the same evidence as Holdfast: two points, so that a spike launches nothing, and passed status checks before an
- * instance gets traffic. `eager` launches on one point, and registers an instance as soon as it runs.
- */
-type Client = 'careful' | 'eager';
-
-/** One second of a client that reads the load at each full minute. */
-const stepClient = async ({ clock, cloud }: Plane, arn: string, client: Client): Promise<void> => {
+/** One second of a client that reads the load at each full minute, launches on one point, and registers an instance as soon as it runs. */
+const stepClient = async ({ clock, cloud }: Plane, arn: string): Promise<void> => {
   const { cloudwatch, ec2, elb } = cloud.clients('user');
   const registered = new Set(cloud.elb.targets(arn).map(({ id }) => id));
   const Targets = cloud.ec2
     .instances()
-    .filter(({ state, checks }) => (client === 'eager' ? state === 'running' : checks.instance === 'ok'))
+    .filter(({ state }) => state === 'running')
     .flatMap(({ id }) => (registered.has(id) ? [] : { Id: id }));
   if (Targets.length > 0) await elb.send(new RegisterTargetsCommand({ TargetGroupArn: arn, Targets }));
   if (clock.now() % MINUTE_MS !== 0) return;
   const Metric = { Namespace: LOAD.namespace, MetricName: LOAD.metric };
   const { MetricDataResults } = await cloudwatch.send(
     new GetMetricDataCommand({
-      StartTime: new Date(clock.now() - (client === 'eager' ? 1 : 2) * MINUTE_MS),
+      StartTime: new Date(clock.now() - MINUTE_MS),
       EndTime: new Date(clock.now()),
       MetricDataQueries: [{ Id: 'load', MetricStat: { Metric, Period: 60, Stat: 'Sum' } }],
     }),
   );
-  const [newest = 0, before = newest] = MetricDataResults?.[0]?.Values ?? [];
-  const count = sizeFor(Math.min(newest, before)) - cloud.ec2.instances().length;
+  const [newest = 0] = MetricDataResults?.[0]?.Values ?? [];
+  const count = sizeFor(newest) - cloud.ec2.instances().length;
   if (count > 0) await ec2.send(new RunInstancesCommand({ ...LAUNCH, MinCount: count, MaxCount: count }));
 };
 
 /** Seconds from the peak until enough instances pass their status checks and are healthy targets. */
-const secondsOf = async (by: 'holdfast' | Client): Promise<number> => {
+const secondsOf = async (by: 'holdfast' | 'client'): Promise<number> => {
   const plane = await startPlane();
   const { clock, cloud } = plane;
   const arn = cloud.elb.createTargetGroup({ name: 'web' });
@@ -78,7 +72,7 @@ const secondsOf = async (by: 'holdfast' | Client): Promise<number> => {
     cloud.cloudwatch.setMetric(LOAD, load);
     for (const end = clock.now() + 60 * MINUTE_MS; serving() < sizeFor(load); await clock.advance(1_000)) {
       if (clock.now() > end) throw new Error('no full service within an hour');
-      if (by !== 'holdfast') await stepClient(plane, arn, by);
+      if (by !== 'holdfast') await stepClient(plane, arn);
       const targets = cloud.elb.targets(arn);
       for (const { id } of targets)
         cloud.elb.setTarget(arn, id, load / targets.length > OVERLOADED ? 'HTTP 503' : undefined);
@@ -100,12 +94,12 @@ const secondsOf = async (by: 'holdfast' | Client): Promise<number> => {
 
 /** The time to full service when the load triples, so that every member fails its check and the breaker opens. */
 export const measureOverload = async (): Promise<Figure> => {
-  const best = await secondsOf('careful');
+  const best = await secondsOf('client');
   return {
     what: `overload opens the breaker, ${sizeFor(CALM)} to ${sizeFor(PEAK)} members: virtual time to full service`,
     value: await secondsOf('holdfast'),
     unit: 's',
     limit: { atMost: Math.floor(TARGET * best) },
-    detail: `a client that reads the same metric each minute, and also awaits a second point and status checks: ${best} s; without those waits: ${await secondsOf('eager')} s`,
+    detail: `a client that reads the same metric each minute: ${best} s`,
   };
 };

@@ -18,6 +18,7 @@ import { withSample } from '../../core/scaling/cpu-load.js';
 import { holdInForce, isScalingSuspended, sizingHash } from '../../core/scaling/desired-size.js';
 import { policyOf } from '../../core/scaling/follow-rules.js';
 import { withService } from '../../core/scaling/learned.js';
+import { peakWindow } from '../../core/scaling/overload.js';
 import { countServing } from '../../core/scaling/service-log.js';
 import { followsLoad } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
@@ -119,7 +120,7 @@ const intentions = (state: PassState, plan: Plan): Partial<StatusReport> => {
 /** For the sweep: which load sources to read, and the values that decide whether a reading needs a pass. */
 const scalingStatus = (
   { group, revision, records }: PassState,
-  { scaled, scaleInHeld: held }: Plan,
+  { scaled, breaker, scaleInHeld: held }: Plan,
   now: Instant,
 ): Pick<GroupStatus, 'scales' | 'sizedBy' | 'load'> => {
   const { scaling } = revision.spec;
@@ -135,6 +136,7 @@ const scalingStatus = (
     scales: true,
     load: {
       ...policyOf(scaling),
+      ...peakWindow(breaker),
       track: withSample(track, records, now),
       scaled,
       limits: { min, max, ...(soonMin === undefined ? {} : { soonMin }) },

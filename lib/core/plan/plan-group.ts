@@ -55,7 +55,7 @@ export const planGroup = (
   const { group: serving, members, warm } = splitWarmPool(group, observed, now);
   const launchesBlocked = whyDuplicatesBlock(observed) ?? whyLaunchesAreBlocked(group, observed.members, now);
   const given = { group: serving, observed: { ...observed, members }, now, launchesBlocked, warm };
-  const { plan, situation } = afterEndedRollout(given, declared, atSettledSize(given, declared));
+  const { plan, situation } = afterEndedRollout(declared, atSettledSize(given, declared));
   const hasPool = declared.spec.warm !== undefined || warm.length > 0 || serving !== group;
   const usable = fallbackLimitOf(group) === undefined ? observed.steady : undefined;
   const source = warmSource(plan, declared, fallbackOf(group, declared, usable));
@@ -84,6 +84,7 @@ interface Planned {
 }
 
 interface Sized extends Planned {
+  readonly given: Facts;
   /** Why the group may not scale in, once the breaker and the rollout are up to date. */
   readonly held: string | undefined;
 }
@@ -95,20 +96,28 @@ const atSettledSize = (given: Facts, declared: Revision): Sized => {
     declared.spec.scaling && whyNotSmaller(declared.spec.scaling, next, observed.members, now);
   const first = planMembers(given, declared, scaleInHeld(group));
   const held = scaleInHeld(first.situation.group);
+  const { breaker } = first.plan;
+  if (group.breaker.openSince === undefined && breaker.openSince !== undefined) {
+    // A breaker that opens can raise the size, and must then keep the threshold of the smaller one.
+    const opened = { ...group, breaker };
+    const sizeFor = (of: GroupRecord) => scaledNow(of, declared, observed, held, now)?.size ?? 0;
+    if (sizeFor(opened) > sizeFor(group)) return atSettledSize({ ...given, group: opened }, declared);
+  }
   const again = held === first.plan.scaleInHeld ? first : planMembers(given, declared, held);
-  if (held === undefined || scaleInHeld(again.situation.group) !== undefined) return { ...again, held };
+  if (held === undefined || scaleInHeld(again.situation.group) !== undefined)
+    return { ...again, given, held };
   // The breaker opens only at the smaller size. The group keeps its size, and the scale-in delay starts again.
   const restarted = planMembers(
     { ...given, group: { ...group, scaled: again.plan.scaled } },
     declared,
     undefined,
   );
-  return { ...(scaleInHeld(restarted.situation.group) === undefined ? restarted : again), held };
+  return { ...(scaleInHeld(restarted.situation.group) === undefined ? restarted : again), given, held };
 };
 
 /** The new members of a rollout that has just ended have another grace, so a plan without actions is made again. */
-const afterEndedRollout = (given: Facts, declared: Revision, sized: Sized): Planned => {
-  const { plan, situation, held } = sized;
+const afterEndedRollout = (declared: Revision, sized: Sized): Planned => {
+  const { plan, situation, given, held } = sized;
   const { rollout } = situation.group;
   const hasEnded = !isRolling(rollout) && situation.members.some(({ proving }) => proving);
   return hasEnded && !acts(plan) && !plan.superseded

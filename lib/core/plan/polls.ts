@@ -71,7 +71,7 @@ const memberPollMs = (situation: Situation, entry: Classified): number | undefin
         return now.reached(hookEnd(member.serviceWait, member.serviceAnswer)) ? ORDER_LOOK_MS : SLOW_LOOK_MS;
       // The rollout runs this member's health checks, unless this plan has ended it.
       if (entry.proving && isRolling(roll?.rollout)) return undefined;
-      if (!isCongested(situation)) return bootPollMs(member, now.instant);
+      if (!isCongested(situation)) return bootPollMs(situation, member);
       // EC2's event wakes the group when a pending instance runs.
       return member.state === 'pending' ? CONGESTED_PENDING_MS : LONGEST_BOOT_LOOK_MS;
     case 'absent':
@@ -121,11 +121,12 @@ const absentPollMs = (situation: Situation, member: InstanceRecord): number | un
 };
 
 /**
- * The interval between health checks of a booting instance: half its age, from 2 to 30 s. For a member started from the warm pool,
- * which exists to be in service quickly, it is a tenth of its age.
+ * The interval between health checks of a booting instance: half its age, from 2 to 30 s. It is a tenth of its age where the group
+ * needs the instance urgently: after a start from the warm pool, and while the group grows under an open breaker.
  */
-const bootPollMs = (member: InstanceRecord, now: Instant): number => {
-  const share = (now - bootingSince(member)) / (isFromWarmPool(member) ? 10 : 2);
+const bootPollMs = ({ now, group }: Situation, member: InstanceRecord): number => {
+  const isUrgent = isFromWarmPool(member) || group.breaker.grownAt !== undefined;
+  const share = (now.instant - bootingSince(member)) / (isUrgent ? 10 : 2);
   return Math.round(Math.max(SHORTEST_LOOK_MS, Math.min(LONGEST_BOOT_LOOK_MS, share)));
 };
 

@@ -8,6 +8,7 @@ import { serviceOf } from '../member/standing.js';
 import { isRolling } from '../rollout.js';
 import { declaredSize, followsLoad, type Revision, type Scaling } from '../spec/group-spec.js';
 import { followAll, policyOf } from './follow-rules.js';
+import { peakWindow } from './overload.js';
 import type { Scaled } from './scaled.js';
 import { lookingAhead, type SizeLimits, withinLimits } from './size-limits.js';
 
@@ -64,6 +65,7 @@ export const scaledNow = (
     return heldAt(byUser, group.scaled, { limits, unheld: unheldSize(group, spec), now: instantOf(now) });
   return followAll(group.scaled, {
     ...policyOf(scaling),
+    ...peakWindow(group.breaker),
     alarms: ruleAlarms,
     totals,
     limits,

@@ -74,6 +74,7 @@ export const situatedOf = (seed: number): Situated => {
   const zoneOf = (index: number) => SLOTS[index % 3] ?? 'a';
   // Decided by the seed itself, so that the other groups stay as they are.
   const retains = !isPets && !quorum && seed % 7 === 0;
+  const withPeak = (least: number) => (seed % 5 === 1 ? { least, most: 3 * least } : least);
   const retained = Array.from({ length: retains ? 8 + (seed % 3) : 0 }, (_, at) =>
     healthy(`i-r${at}`, { standby: true }),
   );
@@ -282,7 +283,7 @@ export const situatedOf = (seed: number): Situated => {
     freshId: rolloutId('fresh'),
     ...(isRolled && { steady: { ...plain, spec: { ...plain.spec, configHash: V1 } } }),
     ...(quorum && { cluster }),
-    ...(scales && { totals: [10 * pick(1, size, size, size + 1)] }),
+    ...(scales && { totals: [withPeak(10 * pick(1, size, size, size + 1))] }),
     ...(oneIn(2) && { launchCheck: pick('done', 'possible') }),
     ...(oneIn(20) && {
       kept: new Map([[instanceId('i-0'), 'its drain was refused']]),
