@@ -8,6 +8,9 @@ import { GALERA, PASSWORD, type Software, ZOOKEEPER } from './software.js';
 
 const OLD = ['10.0.1.5', '10.0.1.6', '10.0.1.7'];
 
+/** InnoDB writes this file at its shutdown, and a pipe without a reader blocks it. */
+const HANG_AT_SHUTDOWN = 'mkfifo -m 666 /var/lib/mysql/ib_buffer_pool.incomplete';
+
 /** A group takes over a cluster that was set up by hand, as docs/tasks/join.md says. */
 export const joiningOnNodes = (software: Software): void => {
   const title = `${software.flavor} that runs already`;
@@ -45,6 +48,7 @@ export const joiningOnNodes = (software: Software): void => {
           'clear',
           async () => {
             await join();
+            if (software === GALERA) await cluster.on(cluster.idAt(ADDRESSES[0]), HANG_AT_SHUTDOWN);
             await world.api('Group.Destroy', { ID });
             await world.until('it is destroyed', isGone, 200);
           },
