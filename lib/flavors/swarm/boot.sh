@@ -132,4 +132,7 @@ if [ -e "$Done" ]; then
   say "the image was created from another node: leaves its swarm"
   retry 120 leave || exit
 fi
-enter && rm -f /run/holdfast-swarm.refusal && { [ "$Role" = worker ] || manage; } && mkdir -p "${Done%/*}" && echo "$Id" >"$Done" && say "is a $Role of the swarm"
+enter && rm -f /run/holdfast-swarm.refusal && { [ "$Role" = worker ] || manage; } && mkdir -p "${Done%/*}" && echo "$Id" >"$Done" || exit
+say "is a $Role of the swarm"
+# This runs in the background, so that the rest of the boot does not wait for it.
+[ "$Role" = worker ] || retry 120 remove_unfinished_joins </dev/null &

@@ -44,6 +44,7 @@ retire() {
 }
 
 speak
+remove_unfinished_joins 2>/dev/null
 list=$(nodes) || cannot_say "cannot read the list of nodes"
 while read -r _ node instance _ _ availability standing; do
   [ "$instance" != "$Instance" ] || retire "$node" "$availability" "$standing" </dev/null || { say "cannot remove $node"; exit 1; }

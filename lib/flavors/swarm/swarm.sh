@@ -21,3 +21,17 @@ share_tokens() {
     token=$(engine swarm join-token -q "$role") && put_parameter "$Path/$role-token" "$token" || return
   done
 }
+
+# remove_unfinished_joins: removes the nodes that never connected, and fails while one remains. The swarm creates a node when it issues
+# a certificate (swarmkit, ca/server.go, IssueNodeCertificate), and learns its name and labels only from its first session. A join may
+# take 30 seconds. Without `--force`, the swarm refuses to remove a node that has become ready (controlapi/node.go, RemoveNode).
+remove_unfinished_joins() {
+  local list node standing created failed=0
+  list=$(engine node ls --format '{{if not .Hostname}}{{.ID}} {{.ManagerStatus}}{{end}}') || return
+  while read -r node standing; do
+    [ -n "$node" ] || continue
+    created=$(engine node inspect "$node" --format '{{.CreatedAt.Unix}}') && [ $(($(date +%s) - created)) -gt 60 ] &&
+      { [ "$standing" != Unreachable ] || engine node demote "$node"; } && engine node rm "$node" || failed=1
+  done <<<"$list" >/dev/null
+  return "$failed"
+}

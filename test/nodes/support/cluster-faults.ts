@@ -22,6 +22,8 @@ interface Server {
   readonly reportsStalls?: true;
   /** Deletes a written number, on a member. */
   erase(key: string): string;
+  /** Makes the client's machine begin a join and give up, so that the cluster lists a member without an instance. */
+  abandonJoin?(cluster: ClusterInUse, address: string): Promise<unknown>;
 }
 
 const [FIRST, SECOND, LAST] = ADDRESSES;
@@ -79,6 +81,11 @@ export const clusterFaults = (subject: Subject, server: Server): void => {
       await cluster.world.until('a successor', () => successor() !== '', 120);
       return successor();
     };
+    const hasUnfinishedJoin = async () =>
+      (await check()).Cluster?.Members.some(({ Instance, Address }) => !Instance && !Address) === true;
+    /** A swarm gives a join one minute before it removes the node. */
+    const joinsEnded = () =>
+      cluster.world.until('no unfinished join', async () => !(await hasUnfinishedJoin()), 60);
     const converged = async () => {
       await cluster.world.settle(ID, 300);
       for (const id of ids()) await becomes(id, /^healthy/);
@@ -200,7 +207,16 @@ export const clusterFaults = (subject: Subject, server: Server): void => {
       await cluster.world.cutOff(old);
       await cluster.world.until('no quorum', async () => (await check()).Cluster?.Quorum !== 'kept', 60);
       await cluster.world.reconnect(old);
+      if (server.abandonJoin) await converged().then(joinsEnded);
     });
+
+    if (server.abandonJoin)
+      fault('an abandoned join, which the next member removes', async () => {
+        await server.abandonJoin?.(cluster, FIRST);
+        await cluster.world.until('an unfinished join', hasUnfinishedJoin, 10);
+        await firstSuccessor(async () => cluster.world.terminate(cluster.idAt(LAST)));
+        await converged().then(joinsEnded);
+      });
 
     // All processes die at once. The host's page cache survives, so this does not test fsync.
     fault('a rollback with a power cut', async () => {
