@@ -3,7 +3,7 @@ import type { Json } from '../../lib/core/base/json.js';
 import type { ClusterCause } from '../../lib/core/state/cause.js';
 import { PET_ADDRESSES, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
-import { type Ec2Story, fault, ID, type Stories, start } from './story.js';
+import { type Ec2Story, fault, ID, onNodes, type Stories, start } from './story.js';
 
 const etcd = (more: Parameters<typeof pets>[2] = {}, addresses: readonly string[] = PET_ADDRESSES) =>
   pets(ID, addresses, { plugin: 'etcd', ...more });
@@ -31,21 +31,6 @@ const terminated = async (world: World, ids: readonly string[]) => {
 const partition = (world: World, ids: readonly string[]) => {
   for (const id of ids) world.software().cutOff(id);
   return () => ids.map((id) => world.software().reconnect(id));
-};
-
-/** Makes a script fail on every node, or adds a line to its error output. @returns the function that ends this. */
-const onNodes = (world: World, script: RegExp, stderr: string, exitCode?: number) => {
-  const nodes = world.software();
-  world.cloud.ssm.useNodes({
-    managed: nodes.managed,
-    runOnNode: async (...call) => {
-      if (!script.test(call[1])) return nodes.runOnNode(...call);
-      return exitCode === undefined
-        ? { ...(await nodes.runOnNode(...call)), stderr }
-        : { exitCode, stdout: '', stderr };
-    },
-  });
-  return () => world.cloud.ssm.useNodes(nodes);
 };
 
 const writeCa = async (world: World, days: number) => {

@@ -27,6 +27,8 @@ export interface Ec2Story extends Expected {
   readonly event?: EventName;
   /** `status` exits with 0. */
   readonly isNotice?: true;
+  /** `status` has a second entry, for the call to AWS that keeps failing. */
+  readonly withFailingCall?: true;
   readonly staysConverged?: true;
   readonly except?: Exceptions;
 }
@@ -57,6 +59,21 @@ export const refusing = (
     if (call.operation === operation && applies(Object(call.input)))
       throw refusal(code, 'The request is refused.');
   });
+
+/** Makes a script fail on every node, or adds a line to its error output. @returns the function that ends this. */
+export const onNodes = (world: World, script: RegExp, stderr: string, exitCode?: number) => {
+  const nodes = world.software();
+  world.cloud.ssm.useNodes({
+    managed: nodes.managed,
+    runOnNode: async (...call) => {
+      if (!script.test(call[1])) return nodes.runOnNode(...call);
+      return exitCode === undefined
+        ? { ...(await nodes.runOnNode(...call)), stderr }
+        : { exitCode, stdout: '', stderr };
+    },
+  });
+  return () => world.cloud.ssm.useNodes(nodes);
+};
 
 export const start = async (world: World, spec: SpecDocument): Promise<readonly [string, string, string]> => {
   await world.commit(spec);
