@@ -69,10 +69,11 @@ export const planGroup = (
     : plan;
   // This pass stores a new steady revision, which outdates a warm pool that was filled from the earlier one.
   const outdatesPool = source.steady && provesRevision(whole) && group.steady?.specHash !== group.specHash;
+  // The spread comes last, because Node 20 is slow to add keys to a copied object.
   return {
-    ...whole,
     undone: whole.waits.filter((it) => !it.quiet),
     lookAgainAt: outdatesPool ? instant : nextWake(whole, group, now),
+    ...whole,
   };
 };
 
@@ -83,7 +84,8 @@ interface Planned {
   readonly situation: Situation;
 }
 
-interface Sized extends Planned {
+interface Sized {
+  readonly planned: Planned;
   readonly given: Facts;
   /** Why the group may not scale in, once the breaker and the rollout are up to date. */
   readonly held: string | undefined;
@@ -105,24 +107,24 @@ const atSettledSize = (given: Facts, declared: Revision): Sized => {
   }
   const again = held === first.plan.scaleInHeld ? first : planMembers(given, declared, held);
   if (held === undefined || scaleInHeld(again.situation.group) !== undefined)
-    return { ...again, given, held };
+    return { planned: again, given, held };
   // The breaker opens only at the smaller size. The group keeps its size, and the scale-in delay starts again.
   const restarted = planMembers(
     { ...given, group: { ...group, scaled: again.plan.scaled } },
     declared,
     undefined,
   );
-  return { ...(scaleInHeld(restarted.situation.group) === undefined ? restarted : again), given, held };
+  return { planned: scaleInHeld(restarted.situation.group) === undefined ? restarted : again, given, held };
 };
 
 /** The new members of a rollout that has just ended have another grace, so a plan without actions is made again. */
-const afterEndedRollout = (declared: Revision, sized: Sized): Planned => {
-  const { plan, situation, given, held } = sized;
+const afterEndedRollout = (declared: Revision, { planned, given, held }: Sized): Planned => {
+  const { plan, situation } = planned;
   const { rollout } = situation.group;
   const hasEnded = !isRolling(rollout) && situation.members.some(({ proving }) => proving);
   return hasEnded && !acts(plan) && !plan.superseded
     ? planMembers({ ...given, group: { ...given.group, rollout } }, declared, held)
-    : sized;
+    : planned;
 };
 
 /** A volume attachment or modification takes time to appear in EC2, and EC2 may refuse a stop for long, so these need no immediate pass. */
@@ -141,11 +143,11 @@ const nextWake = (plan: Draft, { watch }: GroupRecord, now: PlanClock): Instant 
 
 /** Plans for the members outside the warm pool. */
 const planMembers = (facts: Facts, declared: Revision, scaleInHeld: string | undefined): Planned => {
-  const { group, observed, now, launchesBlocked } = facts;
+  const { group, observed, now, launchesBlocked, warm } = facts;
   const scaled = scaledNow(group, declared, observed, scaleInHeld, now);
   const revision = revisionInForce(declared, current(observed.limits, now), { scaled, status: group.status });
   const attempt = (tries: boolean) => {
-    const given = { ...facts, revision, scaled };
+    const given = { group, observed, now, launchesBlocked, warm, revision, scaled };
     const moved = pausedForCapacity(given, moveRollout(group, revision, observed, now, tries));
     const situation = situationOf(given, moved);
     return { moved, situation, wanted: decide(situation) };
@@ -241,9 +243,7 @@ const decide = (situation: Situation): Removals & { readonly needsLaunch?: boole
   if (watch === 'destroying') return planRemovals(situation, ['destroy']);
   if (watch !== 'watched') return { actions: [], waits: [], causes: new Map() };
   const removals = planRemovals(situation, WATCHED);
-  const instancesOf = (kind: 'destroy' | 'stand-by') =>
-    new Set(removals.actions.flatMap((action) => (action.kind === kind ? [action.instance] : [])));
-  const after = afterRemovals(situation, instancesOf('destroy'), instancesOf('stand-by'));
+  const after = afterRemovals(situation, removals.actions);
   const launches = planLaunches(after, removals.replacements);
   const disks = planVolumes(after);
   return {

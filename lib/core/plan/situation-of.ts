@@ -33,7 +33,7 @@ export const situationOf = (
   const other = steady && fallback;
   const triedImages = triedImagesAfter(group, revision, other, members);
   const { holds: afterBoots, ...failed } = recordBoots({
-    group: { ...group, triedImages },
+    group: triedImages === group.triedImages ? group : { ...group, triedImages },
     revision,
     steady: other,
     members: elsewhere,
@@ -80,7 +80,7 @@ export const situationOf = (
     members,
     zones,
     failingZone: failingZoneOf(
-      { ...group, noRoom: holds },
+      holds === group.noRoom ? group : { ...group, noRoom: holds },
       revision,
       elsewhere,
       declaredSize(allocation),
@@ -115,8 +115,8 @@ const rollOf = (
     0,
   );
   return {
-    ...advanced,
     room: free || isFounding ? Number.POSITIVE_INFINITY : Math.max(0, advanced.cap - fresh),
     outdatedOnOrder,
+    ...advanced,
   };
 };

@@ -84,20 +84,19 @@ export const inBucket = (situation: Situation, bucket: Classified['bucket']): re
   situation.members.filter((entry) => entry.bucket === bucket);
 
 /** The situation after a plan's removals: terminated members count as leaving, and members put in standby as in standby. */
-export const afterRemovals = (
-  situation: Situation,
-  ended: ReadonlySet<InstanceId>,
-  standingBy: ReadonlySet<InstanceId>,
-): Situation =>
-  ended.size + standingBy.size === 0
-    ? situation
-    : {
-        ...situation,
-        members: situation.members.map((entry) => {
-          if (ended.has(entry.member.id)) return { ...entry, bucket: 'leaving', pastGrace: false };
-          return standingBy.has(entry.member.id) ? { ...entry, bucket: 'standby', pastGrace: false } : entry;
-        }),
-      };
+export const afterRemovals = (situation: Situation, actions: readonly Action[]): Situation => {
+  if (actions.length === 0) return situation;
+  const buckets = new Map<InstanceId, Classified['bucket']>();
+  for (const action of actions) {
+    if (action.kind === 'destroy') buckets.set(action.instance, 'leaving');
+    if (action.kind === 'stand-by') buckets.set(action.instance, 'standby');
+  }
+  const members = situation.members.map((entry) => {
+    const bucket = buckets.get(entry.member.id);
+    return bucket === undefined ? entry : { ...entry, bucket, pastGrace: false };
+  });
+  return { ...situation, members };
+};
 
 /** Whether the member's place is declared: always for cattle, and for a pet when its logical ID is declared. */
 export const hasDeclaredPlace = ({ spec, declared }: Situation, { member }: Classified): boolean =>

@@ -125,11 +125,12 @@ const withRevisions = (
   let room = situation.roll?.room ?? Number.POSITIVE_INFINITY;
   let freed = freedForDeclared(situation);
   for (const demand of demands) {
+    const { purpose, row } = demand;
     const rest = Math.max(0, demand.count - room);
-    const later = mayUseSteady(situation, demand.row) ? Math.min(rest, freed) : rest;
+    const later = mayUseSteady(situation, row) ? Math.min(rest, freed) : rest;
     if (later > 0) waits.push(quiet(launchWait(later, noMoreDeclared(situation))));
     const shared = launchSources(situation, demand.count - later, sourced);
-    sourced.push(...shared.sources.map((source) => ({ ...demand, ...source })));
+    sourced.push(...shared.sources.map((source) => ({ purpose, row, ...source })));
     waits.push(...shared.waits);
     room -= demand.count - rest;
     freed = Math.max(0, freed - later);

@@ -57,7 +57,7 @@ const recordFor = (
   const { group, members, evacuatedAt, now } = boots;
   const own = members.filter((entry) => runs(entry, revision, boots.revision));
   const stored = backoffOf(group, revision);
-  const resets = [...evacuatedAt, ...own.flatMap((entry) => succeededAt(entry) ?? [])];
+  const resets = [...evacuatedAt, ...own.map(succeededAt).filter((at) => at !== undefined)];
   const isOver = stored.failures > 0 && resets.some((at) => isSinceFailure(stored, at, now));
   const start = isOver ? NO_BACKOFF : stored;
   let holds = before;

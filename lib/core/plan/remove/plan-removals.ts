@@ -66,7 +66,7 @@ export const planRemovals = (
     if (dues.length === 0) continue;
     const { exempt, gate, check } = GUARDED[cause];
     const closed = dues.map((due) => due.held ?? gate(situation, due, progress));
-    const open = dues.flatMap(({ entry }, at) => (closed[at] ? [] : entry));
+    const open = dues.filter((_, at) => !closed[at]).map(({ entry }) => entry);
     const pace = open.length === 0 ? undefined : row.pace?.(situation, open, progress);
     const floor = row.floor?.(situation);
     let room = pace?.most ?? Number.POSITIVE_INFINITY;
@@ -127,7 +127,7 @@ const actionOf = (cause: RemovalCause, due: Due, left: number, least: number | u
 const waitsOf = (held: readonly Held[]): readonly Wait[] => {
   const merged = new Map<unknown, Held & { entries: Classified[]; isListed?: boolean }>();
   for (const one of held) {
-    const { cause, due, blocker } = one;
+    const { cause, due, blocker, standIn } = one;
     const row = CAUSES[cause];
     const begun = hasBegun(blocker);
     const isListed =
@@ -136,7 +136,7 @@ const waitsOf = (held: readonly Held[]): readonly Wait[] => {
     const key = merges ? `${cause} ${blocker.reason} ${blocker.why}` : one;
     const known = merged.get(key);
     if (known !== undefined) known.entries.push(due.entry);
-    else merged.set(key, { ...one, entries: [due.entry], isListed });
+    else merged.set(key, { cause, due, blocker, standIn, entries: [due.entry], isListed });
   }
   return [...merged.values()].map(({ cause, due, blocker, entries, standIn, isListed }) => {
     const instances = entries.map(({ member }) => member.id);

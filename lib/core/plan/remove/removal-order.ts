@@ -12,22 +12,17 @@ export const removalOrder = (
 ): readonly Classified[] => {
   const perZone = new Map<string, number>();
   for (const entry of candidates) perZone.set(zone(entry), (perZone.get(zone(entry)) ?? 0) + 1);
-  const ranks = candidates.map((entry) => (entry === replaced ? 'replaced' : rankOf(entry)));
-  const classes = RANKS.map((rank) => candidates.filter((_, index) => ranks[index] === rank));
-  return classes.flatMap((entries) => [
-    ...fromFullestZone(
-      entries.filter((entry) => first.has(entry)),
-      perZone,
-    ),
-    ...fromFullestZone(
-      entries.filter((entry) => !first.has(entry) && !entry.isBack),
-      perZone,
-    ),
-    ...fromFullestZone(
-      entries.filter((entry) => !first.has(entry) && entry.isBack),
-      perZone,
-    ),
-  ]);
+  const classes = new Map<number, Classified[]>();
+  for (const entry of candidates) {
+    const rank = RANKS.indexOf(entry === replaced ? 'replaced' : rankOf(entry));
+    const turn = 3 * rank + (first.has(entry) ? 0 : entry.isBack ? 2 : 1);
+    const entries = classes.get(turn);
+    if (entries) entries.push(entry);
+    else classes.set(turn, [entry]);
+  }
+  return [...classes]
+    .sort(([a], [b]) => a - b)
+    .reduce<Classified[]>((ordered, [, entries]) => ordered.concat(fromFullestZone(entries, perZone)), []);
 };
 
 /** "Other" is another config than the declared one. */

@@ -62,7 +62,7 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
       `${providerName(situation.spec)} does not show as many, but they may still be running`,
     ),
   );
-  const guarded = tagged.flatMap(({ protection }) => protection ?? []);
+  const guarded = tagged.map(({ protection }) => protection).filter((it) => it !== undefined);
   if (guarded[0] !== undefined) {
     const until = Math.min(...guarded.map((it) => it.until));
     const why = `${guarded[0].instance} is ${asideText(guarded[0])}`;

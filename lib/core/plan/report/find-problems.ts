@@ -24,9 +24,10 @@ type Finder = (situation: Situation) => Problem | readonly Problem[] | undefined
 
 /** The problems that follow from the members and the orders. */
 export const findProblems = (situation: Situation): readonly Problem[] =>
-  (situation.group.watch === 'watched' ? FINDERS : [instanceMissing]).flatMap(
-    (find) => find(situation) ?? [],
-  );
+  (situation.group.watch === 'watched' ? FINDERS : [instanceMissing])
+    .map((find) => find(situation))
+    .filter((found) => found !== undefined)
+    .flat();
 
 /** The problems that keep actions from being taken. A converged group misses no deferred action. */
 export const undoneProblems = (undone: readonly Wait[], converged: boolean): readonly Problem[] =>

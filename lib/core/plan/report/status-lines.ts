@@ -54,7 +54,8 @@ export const reasonsOf = (
     ...undone.map(skippedLine),
   ];
   const lines = found
-    .flatMap((line) => (typeof line === 'string' ? otherLine(line) : line || []))
+    .filter((line) => line !== undefined && line !== false)
+    .map((line) => (typeof line === 'string' ? otherLine(line) : line))
     .slice(0, 20);
   return { reasons: lines.map(({ text }) => text), reasonTags: lines.map(({ text: _, ...tag }) => tag) };
 };

@@ -35,10 +35,12 @@ const PAUSED = 'the stand-ins got rebalance recommendations too';
 export const advisedMembers = (situation: Situation, members: readonly Classified[]): readonly Due[] => {
   const until = adviceResumesAt(situation);
   const held = until === undefined ? undefined : deferred('rebalance-pause', PAUSED, { until });
-  return members.flatMap((entry) => {
-    const { kind, reason = '' } = entry.member.leavingBy ?? {};
-    return kind === 'advice' ? { entry, why: reason, justify: () => ({ reason }), held } : [];
-  });
+  return members
+    .filter(({ member }) => member.leavingBy?.kind === 'advice')
+    .map((entry) => {
+      const { reason = '' } = entry.member.leavingBy ?? {};
+      return { entry, why: reason, justify: () => ({ reason }), held };
+    });
 };
 
 /** In a group with `Spot`, its key `OnRebalance` decides instead. */

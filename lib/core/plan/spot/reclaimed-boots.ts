@@ -35,8 +35,9 @@ interface Series {
 /** The latest series of Spot instances that were reclaimed before they were healthy, if it has two rounds or more. */
 const lastSeries = (members: readonly Classified[]): Series | undefined => {
   const reclaims = members
+    .filter(({ member }) => member.spot && member.warm === undefined && !wasHealthy(member))
     .flatMap(({ member }) => {
-      const at = member.warm === undefined && !wasHealthy(member) ? reclaimedAt(member) : undefined;
+      const at = reclaimedAt(member);
       return at === undefined ? [] : { at, member };
     })
     .sort((a, b) => a.at - b.at);
