@@ -136,7 +136,7 @@ const scalingStatus = (
     scales: true,
     load: {
       ...policyOf(scaling),
-      ...peakWindow(breaker),
+      ...peakWindow(breaker.openSince),
       track: withSample(track, records, now),
       scaled,
       limits: { min, max, ...(soonMin === undefined ? {} : { soonMin }) },

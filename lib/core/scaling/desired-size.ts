@@ -65,7 +65,7 @@ export const scaledNow = (
     return heldAt(byUser, group.scaled, { limits, unheld: unheldSize(group, spec), now: instantOf(now) });
   return followAll(group.scaled, {
     ...policyOf(scaling),
-    ...peakWindow(group.breaker),
+    ...peakWindow(group.breaker.openSince),
     alarms: ruleAlarms,
     totals,
     limits,
