@@ -7,6 +7,7 @@ import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
 
 const ADDRESSES = ['10.0.1.31', '10.0.1.32', '10.0.1.33'];
+const BACKUP_LOCK = '/run/holdfast-backup.lock';
 
 const group = pets('db', ADDRESSES, {
   plugin: 'mysql',
@@ -15,7 +16,7 @@ const group = pets('db', ADDRESSES, {
   properties: {
     Repair: { Grace: '1m' },
     Updating: { HealthTimeout: '3m' },
-    Backup: { Every: '1m', Keep: 2, Bucket: BACKUPS },
+    Backup: { Every: '1m', Bucket: BACKUPS },
   },
 });
 
@@ -45,13 +46,28 @@ const CONTENTS = `
 describeOnNodes('the backups of a Galera cluster', () => {
   let world: RealWorld;
 
+  /** Waits for the member's backup, during which the server refuses schema changes. */
   const sql = async (address: string, statement: string) => {
     const member = world.members('db').find(({ privateIp }) => privateIp === address)?.id ?? '';
     return (
-      await world.exec(member, `mariadb -u root -N -B --comments 2>&1 <<'SQL'\n${statement}\nSQL`, 120_000)
+      await world.exec(
+        member,
+        `flock ${BACKUP_LOCK} mariadb -u root -N -B --comments 2>&1 <<'SQL'\n${statement}\nSQL`,
+        120_000,
+      )
     ).stdout.trim();
   };
   const newest = async () => (await world.view('db')).Backup?.Newest;
+  const backupFails = (reason: string) =>
+    world.until(reason, async () => !!(await world.view('db')).Backup?.Failed?.Reason.includes(reason), 60);
+  const onMembers = (script: string) =>
+    Promise.all(world.members('db').map(async ({ id }) => (await world.exec(id, script, 120_000)).stdout));
+  const wrap = (program: string, script: string) =>
+    onMembers(`install /dev/stdin /usr/local/bin/${program} <<'END'\n#!/bin/bash\n${script}\nEND`);
+  const dropAll = async () => {
+    const drop = "drop database t; drop database `two words`; drop user if exists app@'%'";
+    expect(await sql('10.0.1.33', `${drop}; select 'dropped'`)).toBe('dropped');
+  };
 
   beforeAll(async () => {
     world = await startRealWorld();
@@ -78,8 +94,7 @@ describeOnNodes('the backups of a Galera cluster', () => {
     expect(saved.match(/^version/gm)).toHaveLength(3);
     expect(saved).toMatch(/^20400000\t.*a comment.*GRANT SELECT/ms);
     for (const time of [1, 2]) {
-      const drop = "drop database t; drop database `two words`; drop user if exists app@'%'";
-      expect(await sql('10.0.1.33', `${drop}; select 'dropped'`)).toBe('dropped');
+      await dropAll();
       const { Warnings } = await restoreToEnd(world, { ID: 'db', From, Confirm: 'db' }, 200);
       expect(Warnings).toEqual([expect.stringContaining('cannot copy the history of two words.exact:')]);
       for (const address of ADDRESSES)
@@ -90,5 +105,37 @@ describeOnNodes('the backups of a Galera cluster', () => {
     await world.settle('db', 60);
     expect(world.members('db').map(({ id }) => id)).toEqual(before);
     expect([world.problems, world.denials]).toEqual([[], []]);
+  });
+
+  it('are paused from the start of a load until a restore has succeeded', async () => {
+    const request = { ID: 'db', From: (await newest())?.URL ?? '', Confirm: 'db' };
+    const saved = await sql('10.0.1.32', CONTENTS);
+    await dropAll();
+    await restoreToEnd(world, request, 200);
+    await dropAll();
+    await wrap(
+      'mariadb-dump',
+      `[[ $* = *--system=users* ]] || exec /usr/bin/mariadb-dump "$@"
+      flock -n ${BACKUP_LOCK} true || echo locked >/run/seen; exit 1`,
+    );
+    await expect(restoreToEnd(world, request, 200)).rejects.toThrow('not all of it was loaded');
+    expect((await onMembers('cat /run/seen; rm /usr/local/bin/mariadb-dump')).join('')).toBe('locked\n');
+    await backupFails('DROP TABLE mysql.holdfast_restoring');
+    await expect(restoreToEnd(world, request, 60)).rejects.toThrow('5 tables of an unfinished restore');
+
+    await dropAll();
+    await restoreToEnd(world, request, 200);
+    expect(await sql('10.0.1.32', CONTENTS)).toBe(saved);
+    const now = new Date(world.now()).toISOString();
+    await world.until('a backup', async () => ((await newest())?.At ?? '') > now, 200);
+  });
+
+  it('discard a copy during which a restore began and ended', async () => {
+    await wrap(
+      'mariabackup',
+      `mariadb -e 'create table mysql.holdfast_restoring (n int primary key)'
+      /usr/bin/mariabackup "$@" && mariadb -e 'drop table mysql.holdfast_restoring'`,
+    );
+    await backupFails('a restore began during the backup');
   });
 }, ['mariadbd', 'mariabackup']);

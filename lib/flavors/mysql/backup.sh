@@ -6,6 +6,7 @@ copy() {
   { command -v mariabackup || packages mariadb-backup; } >/dev/null 2>&1 || { say 'mariabackup cannot be installed'; return 1; }
   mariabackup --backup --user=root --target-dir="$1/data" 2>"$1/log" >&2 && mariabackup --prepare --target-dir="$1/data" 2>>"$1/log" >&2 ||
     { say "mariabackup: $(tail -n 1 "$1/log")"; return 1; }
+  [ ! -e "$1/data/mysql/$RESTORING.frm" ] || { say 'a restore began during the backup'; return 66; }
   tar -czf "$1/file" -C "$1/data" . && rm -rf "$1/data"
 }
 
@@ -13,4 +14,5 @@ is_synced || { say 'is not in sync with its cluster'; exit 66; }
 cluster=$(lookup "$Path/cluster") || { say "cannot read $Path/cluster"; exit 66; }
 # An empty cluster is not backed up, so that after a loss the backup of the old cluster stays the newest.
 [ "$(tables)" != 0 ] || { say 'the cluster holds no table yet'; exit 66; }
+[ "$(unfinished_restores)" != 1 ] || { say "a restore is running or has failed; to keep the data of a failed one, run DROP TABLE mysql.$RESTORING"; exit 66; }
 back_up "$cluster.tar.gz" "$Scratch-saving" copy

@@ -54,6 +54,7 @@ warn_of_history() {
 is_synced || refuse 'is not in sync with its cluster'
 one_at_a_time
 count=$(tables) || refuse 'cannot count the tables of its cluster: try again'
+[ "$count" = 0 ] || [ "$(unfinished_restores)" != 1 ] || refuse "the cluster holds $count tables of an unfinished restore: drop their databases, and try again"
 ! is_restored "$Restored" "$From" || [ "$count" = 0 ] || { cat "$Restored.warning" >&2 2>/dev/null; exit 0; }
 [ "$count" = 0 ] || refuse "the cluster holds $count tables: a backup can be restored only into an empty one"
 use_folder "${beside%/*}"
@@ -63,14 +64,20 @@ chown -R mysql: "$folder"
 mariadbd --no-defaults --user=mysql --datadir="$folder/data" --socket="$beside" --pid-file="$folder/pid" --skip-networking --max-allowed-packet="$MOST_PACKET" >>/var/log/holdfast.log 2>&1 8>&- &
 server=$!
 retry 120 mariadb --socket="$beside" -u root -e 'SELECT 1' >/dev/null 2>&1 || refuse 'MariaDB does not start on the data of the backup'
+# A member refuses schema changes during the last stage of its own backup (https://github.com/MariaDB/server/pull/1877).
+exec 9>/run/holdfast-backup.lock
+flock 9
 [ "$(tables)" = 0 ] || refuse 'a client has just written to the cluster'
 packet=$(sql 'SELECT @@GLOBAL.max_allowed_packet') && sql "SET GLOBAL max_allowed_packet = $MOST_PACKET" || refuse 'cannot raise max_allowed_packet for the load'
+rm -f "$Restored"
+sql "CREATE TABLE IF NOT EXISTS mysql.$RESTORING (n INT PRIMARY KEY) ENGINE = InnoDB" || refuse 'cannot create a table: try again'
 # Without the last two options the client strips comments and carriage returns from routines and triggers.
 dump 2>>/var/log/holdfast.log | mariadb -u root --max-allowed-packet="$MOST_PACKET" --comments --binary-mode 2>>/var/log/holdfast.log
 case ${PIPESTATUS[*]} in
   '0 0') ;;
   *) say "not all of it was loaded; drop the databases that it created before you try again: $(tail -n 1 /var/log/holdfast.log | cut -c -300)"; exit 1 ;;
 esac
+retry 60 sql "DROP TABLE IF EXISTS mysql.$RESTORING" || { say "all of it was loaded, but backups are paused until you run DROP TABLE mysql.$RESTORING"; exit 1; }
 warn_of_history 2>&1 | tee "$Restored.warning" >&2
 echo "$From" >"$Restored"
 say "loaded $(tables) tables"

@@ -69,7 +69,12 @@ export interface RealWorld {
   /** Asks again and again; returns the seconds that it took. @throws with the story so far when it does not come true. */
   until(what: string, holds: () => boolean | Promise<boolean>, seconds: number): Promise<number>;
   /** The same request until it is granted, as a user would who reads a refusal that will pass: commands get lost here. */
-  insist<M extends Method>(method: M, params: Params<M>, seconds: number): Promise<Result<M>>;
+  insist<M extends Method>(
+    method: M,
+    params: Params<M>,
+    seconds: number,
+    isFinal?: (error: Error) => boolean,
+  ): Promise<Result<M>>;
   /** Recovers a group until its members can decide, asking again as an operator would: the node may run out of its time. */
   recover(id: string, survivor: string): Promise<void>;
   /** Until the group is as declared and every member healthy; returns the seconds that it took. */
@@ -251,13 +256,13 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     }
     return (clock.now() - from) / 1000;
   };
-  const insist: RealWorld['insist'] = async (method, params, seconds) => {
+  const insist: RealWorld['insist'] = async (method, params, seconds, isFinal) => {
     const until = Date.now() + PATIENCE * seconds * 1000;
     for (;;) {
       try {
         return await api(method, params);
       } catch (error) {
-        if (!(error instanceof ApiError) || Date.now() > until) throw error;
+        if (!(error instanceof ApiError) || isFinal?.(error) || Date.now() > until) throw error;
         await pause(INSIST_MS);
       }
     }
