@@ -65,6 +65,14 @@ describe('planGroup blames no zone', () => {
       [repaired, unhealthy('i-1', MINUTE, { ...inZone('a'), launchedAt: NOON - 6 * MINUTE }), ...others],
     ],
     [
+      'for a member that was terminated after its Spot interruption',
+      [
+        { ...repaired, leavingBy: { kind: 'interruption' as const, at: NOON - 6 * MINUTE, reason: 'Spot' } },
+        ...failed.slice(1),
+        ...others,
+      ],
+    ],
+    [
       'for checks that were throttled',
       [...silentFor(5 * MINUTE).map((it) => ({ ...it, unasked: 'throttled' as const })), ...others],
     ],

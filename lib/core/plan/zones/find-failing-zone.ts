@@ -62,7 +62,7 @@ const wasRepaired = (entry: Classified): boolean =>
   (entry.member.destroyedByUs || entry.bucket === 'leaving') &&
   entry.member.health === 'unhealthy' &&
   entry.member.everHealthy &&
-  !entry.interrupted &&
+  entry.member.leavingBy?.kind !== 'interruption' &&
   !entry.finished &&
   !isExplained(entry);
 
