@@ -9,6 +9,7 @@ import { herd, type Scene, scene, sceneOf } from '../../support/planner/arbitrar
 import {
   destroyed,
   destroyOrder,
+  groupOf,
   HOUR,
   isAnnounced,
   launched,
@@ -27,6 +28,8 @@ import { thoroughly } from '../../support/thorough.js';
 const RUNS = Number(process.env.PLAN_RUNS ?? thoroughly(400, 100));
 
 const planOf = ({ declared, members, group }: Scene): Plan => plan(declared, members, group);
+/** A pass stores the failing zone, whose evidence a later plan may lack. */
+const statusAfter = ({ zoneFailure }: Plan) => ({ ...groupOf().status, zoneFailure });
 const sizeOf = ({ declared }: Scene): number => declared.pets?.length ?? declared.size ?? 0;
 const surgeOf = ({ declared }: Scene): number => {
   const surge = declared.updating?.maxSurge?.kind === 'count' ? declared.updating.maxSurge.count : 0;
@@ -183,11 +186,17 @@ describe('planGroup never', () => {
       const group: Partial<GroupRecord> = {
         ...s.group,
         breaker: first.breaker,
+        status: statusAfter(first),
         backoff: first.backoff,
         orders: [...(s.group.orders ?? []), ...written],
         destroying: (s.group.destroying ?? []).filter(({ instance }) => !ended.has(instance)),
       };
-      expect(plan(s.declared, members, group).actions).toEqual([]);
+      const next = plan(s.declared, members, group);
+      // Terminating the last failure elsewhere leaves one zone failing. Its stand-ins are new work, until the zone is stored.
+      const isNewZone = ended.size > 0 && !first.zoneFailure && next.zoneFailure !== undefined;
+      expect(next.actions.filter(({ reason }) => !(isNewZone && reason.includes(' failing in ')))).toEqual(
+        [],
+      );
     });
   });
 
@@ -195,7 +204,9 @@ describe('planGroup never', () => {
     check(herd, (s) => {
       const result = planOf(s);
       if (result.breaker.openSince === undefined || s.group.breakerOverrideUntil !== undefined) return;
-      expect(launched(result)).toBeLessThanOrEqual(1);
+      // While a zone fails, the pace is one launch for each of its failing members.
+      const failing = result.zoneFailure ? standInsForFailing(sizeOf(s), s.members) : 0;
+      expect(launched(result)).toBeLessThanOrEqual(Math.max(1, failing));
       if (s.members.filter((member) => !isOver(member)).length > sizeOf(s)) return;
       for (const id of destroyed(result))
         expect(namedIn(s).has(id) || recordOf(s, id).leavingBy?.kind === 'interruption').toBe(true);
@@ -210,8 +221,9 @@ describe('planGroup never', () => {
             ? { ...member, absentSince: member.absentSince ?? NOON - SECOND }
             : member,
         );
-        const seen = destroyed(planOf(s)).length;
-        expect(destroyed(planOf({ ...s, members })).length).toBeLessThanOrEqual(seen);
+        const seen = planOf(s);
+        const later = plan(s.declared, members, { ...s.group, status: statusAfter(seen) });
+        expect(destroyed(later).length).toBeLessThanOrEqual(destroyed(seen).length);
       }),
       { numRuns: 2 * RUNS },
     );
