@@ -38,7 +38,7 @@ export default defineConfig({
       'test/support/work-budget.ts',
     ],
     env: TEST_ENVIRONMENT,
-    setupFiles: [...SETUP_FILES, 'test/support/record-work.ts'],
+    setupFiles: [...SETUP_FILES, 'test/support/record-work.ts', 'test/support/seed-properties.ts'],
     testTimeout: 90_000,
     hookTimeout: 90_000,
     // Modules keep nothing that tests share but caches; loading CDK and the SDK once a worker saves half the time.
