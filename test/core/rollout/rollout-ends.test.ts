@@ -136,39 +136,43 @@ const declared: fc.Arbitrary<Declared> = fc
   );
 
 describe('a rollout', () => {
-  it('always ends once the faults stop and a user resumes it when it is held', () => {
-    const happening = fc.record({
-      what: fc.integer({ min: 0, max: HAPPENINGS.length - 1 }),
-      after: fc.integer({ min: 1, max: 240 }),
-    });
-    fc.assert(
-      fc.property(
-        declared,
-        fc.array(happening, { maxLength: 8 }),
-        fc.integer({ min: 0, max: 99 }),
-        (spec, story, seed) => {
-          const world = plannerWorld(seededShuffle(seed));
-          world.alarmsAre({ errors: 'OK' });
-          commit(world, spec);
-          world.settle();
-          commit(world, { ...spec, hash: configHash('v2') });
-          for (const [round, { what, after }] of story.entries()) {
-            world.run(after * SECOND);
-            HAPPENINGS[what]?.(world, latest.get(world) ?? spec, round);
-          }
-          calm(world);
-          for (let tries = 0; tries < 3; tries += 1) {
-            if (isHeld(world.group().rollout)) world.resume();
-            world.until((plan) => plan.converged || isHeld(plan.rollout), 6 * HOUR);
-          }
-          const { rollout } = world.group();
-          expect(world.converged(), world.lines.slice(-30).join('\n')).toBe(true);
-          expect(isRolling(rollout) || isHeld(rollout)).toBe(false);
-        },
-      ),
-      { numRuns: RUNS },
-    );
-  }, 120_000);
+  it(
+    'always ends once the faults stop and a user resumes it when it is held',
+    () => {
+      const happening = fc.record({
+        what: fc.integer({ min: 0, max: HAPPENINGS.length - 1 }),
+        after: fc.integer({ min: 1, max: 240 }),
+      });
+      fc.assert(
+        fc.property(
+          declared,
+          fc.array(happening, { maxLength: 8 }),
+          fc.integer({ min: 0, max: 99 }),
+          (spec, story, seed) => {
+            const world = plannerWorld(seededShuffle(seed));
+            world.alarmsAre({ errors: 'OK' });
+            commit(world, spec);
+            world.settle();
+            commit(world, { ...spec, hash: configHash('v2') });
+            for (const [round, { what, after }] of story.entries()) {
+              world.run(after * SECOND);
+              HAPPENINGS[what]?.(world, latest.get(world) ?? spec, round);
+            }
+            calm(world);
+            for (let tries = 0; tries < 3; tries += 1) {
+              if (isHeld(world.group().rollout)) world.resume();
+              world.until((plan) => plan.converged || isHeld(plan.rollout), 6 * HOUR);
+            }
+            const { rollout } = world.group();
+            expect(world.converged(), world.lines.slice(-30).join('\n')).toBe(true);
+            expect(isRolling(rollout) || isHeld(rollout)).toBe(false);
+          },
+        ),
+        { numRuns: RUNS },
+      );
+    },
+    Math.max(120_000, 100 * RUNS),
+  );
 });
 
 /** Nothing is wrong any more. */

@@ -25,7 +25,7 @@ import { acts, endingOf, type Limits, wrongEnd, wrongPlan } from './planner-limi
 import { describeMachine, type Machine, madeOf, type Nature, plannerMachines } from './planner-machines.js';
 import { drainOrder, endsOf, noRoomIn, noted, ordering } from './planner-orders.js';
 import { plannerPacer } from './planner-pacer.js';
-import { type Declared, groupOf, NOON, revisionOf } from './planner-samples.js';
+import { type Declared, groupOf, NOON, revisionOf, standInsForFailing } from './planner-samples.js';
 import { plannerVolumes, withVolumes } from './planner-volumes.js';
 import { warmAfter } from './planner-warm.js';
 
@@ -151,7 +151,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     if (wrong !== undefined) fail(wrong);
     for (const action of plan.actions) {
       lines.push(sayAction(action));
-      if (action.kind === 'launch') launch(action);
+      if (action.kind === 'launch') launch(action, plan);
       else if (action.kind === 'stand-by') group = standingBy(group, action.instance, now);
       else if (action.kind === 'start' || action.kind === 'stop')
         records = warmAfter(records, action, machines, group, now);
@@ -179,10 +179,13 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     group = { ...group, orders: group.orders.filter((order) => !done.includes(order)) };
   };
 
-  const launch = (action: Extract<Action, { kind: 'launch' }>) => {
+  const launch = (action: Extract<Action, { kind: 'launch' }>, { zoneFailure, counts }: Plan) => {
     const { subnet = 'subnet-a', zone = 'a', slot, market, warm = false } = action;
     const many = machines.takingRoom() + action.count;
-    if (!warm && many > limits.atMost) fail(`${many} would run, more than ${limits.atMost}`);
+    // The stand-ins of a failing zone exceed the maximum size while its members fail.
+    const there = records.filter((record) => record.zone === zoneFailure?.zone);
+    const most = limits.atMost + standInsForFailing(counts.declared, there);
+    if (!warm && many > most) fail(`${many} would run, more than ${most}`);
     const isHeldBy = (machine: Machine) => machine.slot === slot && machine.state !== 'terminated';
     if (slot !== undefined && machines.all.some(isHeldBy)) fail(`two would hold ${slot}`);
     const source = action.steady ? (steady ?? fail('there is no steady revision')) : revision;
