@@ -3,6 +3,7 @@ import { BACKUPS } from '../support/iam/node-policy.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { restoreToEnd } from './restore-to-end.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
+import { healthyAfterBoot } from './support/healthy-after-boot.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
 
@@ -172,8 +173,7 @@ describeOnNodes('the backups of a Galera cluster', () => {
   it('stay paused after a reboot during a load, which a repeated restore reports', async () => {
     const { request, saved, Instance, Resume } = await longLoad();
     await world.reboot(Instance);
-    await world.booted(Instance);
-    await world.settle('db', 180);
+    await healthyAfterBoot(world, 'db', [Instance], 180);
     // The command's result may be lost with the agent, as docs/tasks/backup.md says.
     expect((await world.api('Flavor.Restore', { ...request, Resume })).Reason).not.toContain('has restored');
     await expect(restoreToEnd(world, request, 120)).rejects.toThrow('tables of an unfinished restore');

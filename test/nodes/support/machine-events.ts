@@ -4,6 +4,7 @@ import type { GuestImage, ImageLayer } from '../../../lib/local/real/guest-image
 import { fetchCertificate, type Way } from './clients.js';
 import { type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
+import { healthyAfterBoot } from './healthy-after-boot.js';
 import type { RealWorldOptions } from './real-world.js';
 import type { Store } from './software.js';
 import { bareImage, softwareImageWith } from './test-image.js';
@@ -64,15 +65,7 @@ export const machineEvents = (subject: Subject, only?: readonly MachineEvent[]):
       const { until, nodes } = cluster.world;
       return until(`${id} is off`, () => stateOf(id) === 'stopped' && !nodes.instance(id).isOn, 40);
     };
-    /** Asks the nodes now: the record may be from before the event. */
-    const healthy = async () => {
-      const { until, api, booted, settle } = cluster.world;
-      await Promise.all(ids().map(booted));
-      const areHealthy = async () =>
-        (await api('Flavor.Healthy', { ID })).Instances.every(({ Health }) => Health === 'healthy');
-      await until('all members are healthy', areHealthy, 120);
-      await settle(ID, 120);
-    };
+    const healthy = () => healthyAfterBoot(cluster.world, ID, ids(), 120);
     /** Terminates the first member, and waits for its successor. */
     const replaceFirst = async (id = first()) => {
       cluster.world.terminate(id);
