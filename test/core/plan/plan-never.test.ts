@@ -69,6 +69,42 @@ const recordOf = (s: Scene, id: string): InstanceRecord => {
   if (record === undefined) throw new Error(`${id} is no member`);
   return record;
 };
+/** The scene after a pass has stored this plan. */
+const written = (s: Scene, result: Plan): Scene => {
+  const { orders = [], destroying = [] } = s.group;
+  const ended = new Set(destroyed(result));
+  const added = result.actions.map(
+    (action, index): Order =>
+      action.kind !== 'launch'
+        ? destroyOrder(action.instance, { at: NOON })
+        : launchOrder(`n-${orders.length + index}`, {
+            count: action.count,
+            at: NOON,
+            standIn: action.standIn,
+            ...(action.slot === undefined ? {} : { slot: action.slot }),
+            ...(action.zone === undefined ? {} : { zone: action.zone }),
+          }),
+  );
+  const group: Partial<GroupRecord> = {
+    ...s.group,
+    breaker: result.breaker,
+    status: statusAfter(result),
+    backoff: result.backoff,
+    orders: [...orders, ...added],
+    destroying: destroying.filter(({ instance }) => !ended.has(instance)),
+  };
+  return { declared: s.declared, members: marked(s.members, result), group };
+};
+/**
+ * Whether terminating a failed member gives another one a claim to a stand-in: the remaining failures share a zone, or there were more
+ * of them than the size, which limits the stand-ins. A plan assigns stand-ins before its removals, so only the next one sees the claim.
+ */
+const opensClaim = (s: Scene, first: Plan, next: Plan): boolean => {
+  const failed = s.members.filter((it) => !isOver(it) && !leaving(s).has(it.id) && !serves(s)(it));
+  if (!failed.some(({ id }) => destroyed(first).includes(id))) return false;
+  if (!first.zoneFailure && next.zoneFailure) return true;
+  return failed.length > sizeOf(s) && next.actions.every((it) => it.kind === 'launch' && it.standIn);
+};
 const check = (arbitrary: fc.Arbitrary<Scene>, law: (s: Scene) => void): void =>
   fc.assert(fc.property(arbitrary, law), { numRuns: RUNS });
 
@@ -169,34 +205,14 @@ describe('planGroup never', () => {
   it('orders anything more once its orders are written', () => {
     check(scene, (s) => {
       const first = planOf(s);
-      const ended = new Set(destroyed(first));
-      const written = first.actions.map(
-        (action, index): Order =>
-          action.kind !== 'launch'
-            ? destroyOrder(action.instance, { at: NOON })
-            : launchOrder(`n-${index}`, {
-                count: action.count,
-                at: NOON,
-                standIn: action.standIn,
-                ...(action.slot === undefined ? {} : { slot: action.slot }),
-                ...(action.zone === undefined ? {} : { zone: action.zone }),
-              }),
-      );
-      const members = marked(s.members, first);
-      const group: Partial<GroupRecord> = {
-        ...s.group,
-        breaker: first.breaker,
-        status: statusAfter(first),
-        backoff: first.backoff,
-        orders: [...(s.group.orders ?? []), ...written],
-        destroying: (s.group.destroying ?? []).filter(({ instance }) => !ended.has(instance)),
-      };
-      const next = plan(s.declared, members, group);
-      // Terminating the last failure elsewhere leaves one zone failing. Its stand-ins are new work, until the zone is stored.
-      const isNewZone = ended.size > 0 && !first.zoneFailure && next.zoneFailure !== undefined;
-      expect(next.actions.filter(({ reason }) => !(isNewZone && reason.includes(' failing in ')))).toEqual(
-        [],
-      );
+      const after = written(s, first);
+      const next = planOf(after);
+      if (!opensClaim(s, first, next)) return void expect(next.actions).toEqual([]);
+      // The exception ends with the next pass, which follows at once and only launches.
+      expect(first.lookAgainAt).toBe(NOON);
+      expect(next.actions.filter(({ kind }) => kind !== 'launch')).toEqual([]);
+      expect(launched(next)).toBeLessThanOrEqual(Math.max(0, ceilingOf(after) - mayRun(after)));
+      expect(planOf(written(after, next)).actions).toEqual([]);
     });
   });
 
