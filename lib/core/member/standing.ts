@@ -240,17 +240,17 @@ export const standingOf = (member: InstanceRecord, given: Circumstances, present
       graceAfterCopy(member, given.graceSeconds * 1000, instantOf(now)),
     );
   const isCopying = openCopy(member) !== undefined;
-  // No timer: the deadline moves with the present while the hook is awaited.
-  const isOver = () =>
-    !isCopying &&
-    reached(hook?.kind === 'waiting' ? untimed(now) : now, deadline) &&
-    (!proving || Boolean(cutShort) || hasFailedChecks(member, deadline, now));
   const announced = isInterrupted(member, now);
   const event = unconfirmedStop(member, now);
 
   const bucket = bucketOf(member, given, {
     served,
-    isOver,
+    // This is a method, because esbuild's `keepNames` would redefine an arrow function's name for each member, which is slow.
+    isOver() {
+      // No timer: the deadline moves with the present while the hook is awaited.
+      if (isCopying || !reached(hook?.kind === 'waiting' ? untimed(now) : now, deadline)) return false;
+      return !proving || Boolean(cutShort) || hasFailedChecks(member, deadline, now);
+    },
     announced,
     event,
     hookFailed: failed !== undefined,
