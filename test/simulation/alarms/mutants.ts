@@ -65,7 +65,7 @@ export const ALARM_MUTANTS: readonly AlarmMutant[] = [
     file: 'lib/core/state/group-alarms.ts',
     find: 'return status;',
     replace: 'return { ...status, alarmingSince: group.status.alarmingSince };',
-    story: 'replacements fail',
+    story: 'a termination is denied',
     rule: 'lingers',
   },
   {
