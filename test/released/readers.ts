@@ -6,6 +6,7 @@ import type * as V3 from './0.3.0/package.js';
 import type * as V4 from './0.4.0/package.js';
 import type * as V5 from './0.5.0/package.js';
 import type * as V6 from './0.6.0/package.js';
+import type * as V7 from './0.7.0/package.js';
 import type { Unreadable } from './compatible.js';
 
 type Since1 =
@@ -99,11 +100,29 @@ type Since6 =
   | Unreadable<V6.SwarmWorkers, Now.SwarmWorkers, 'SwarmWorkers'>
   | Unreadable<V6.Team, Now.Team, 'Team'>;
 
+type Since7 =
+  | Unreadable<V7.AuditOptions, Now.AuditOptions, 'AuditOptions'>
+  | Unreadable<V7.ClusterGroupProps, Now.ClusterGroupProps, 'ClusterGroupProps'>
+  | Unreadable<V7.ClusterNetworkProps, Now.ClusterNetworkProps, 'ClusterNetworkProps'>
+  | Unreadable<V7.ClusterNodes, Now.ClusterNodes, 'ClusterNodes'>
+  | Unreadable<V7.ControlPlaneProps, Now.ControlPlaneProps, 'ControlPlaneProps'>
+  | Unreadable<V7.GroupProperties, Now.GroupProperties, 'GroupProperties'>
+  | Unreadable<V7.GroupProps, Now.GroupProps, 'GroupProps'>
+  | Unreadable<V7.NodeCluster, Now.NodeCluster, 'NodeCluster'>
+  | Unreadable<V7.NodeRoleProps, Now.NodeRoleProps, 'NodeRoleProps'>
+  | Unreadable<V7.PluginGroupProperties, Now.PluginGroupProperties, 'PluginGroupProperties'>
+  | Unreadable<V7.PluginGroupProps, Now.PluginGroupProps, 'PluginGroupProps'>
+  | Unreadable<V7.PublishedPortsProps, Now.PublishedPortsProps, 'PublishedPortsProps'>
+  | Unreadable<V7.Signers, Now.Signers, 'Signers'>
+  | Unreadable<V7.SwarmClusterProps, Now.SwarmClusterProps, 'SwarmClusterProps'>
+  | Unreadable<V7.SwarmWorkers, Now.SwarmWorkers, 'SwarmWorkers'>
+  | Unreadable<V7.Team, Now.Team, 'Team'>;
+
 /** Release 0.5.0 made this key optional for `Until`. No type suits both its writers and the readers of earlier releases. */
 type OptionalDuration = `${string}.${'Schedules' | 'MaintenanceWindows'}.Duration`;
 
 export const UNREADABLE: Record<
-  Exclude<Since1 | Since2 | Since3 | Since4, OptionalDuration> | Since5 | Since6,
+  Exclude<Since1 | Since2 | Since3 | Since4, OptionalDuration> | Since5 | Since6 | Since7,
   never
 > = {};
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { currentSurface } from './current-surface.js';
 import { RELEASES } from './releases.js';
 
-/** An absent `LaunchFirst` has been a third value since 0.7.0, as docs/start/upgrade.md explains. */
+/** An absent `LaunchFirst` has been a third value since 0.7.0, as CHANGELOG.md explains. */
 const WITHDRAWN = 'GroupProperties.Repair.LaunchFirst is false by default';
 
 it.each(RELEASES)('keeps every command, option, code, event and key of release %s', (release) => {
@@ -12,5 +12,7 @@ it.each(RELEASES)('keeps every command, option, code, event and key of release %
     .trim()
     .split('\n');
   expect(released.length).toBeGreaterThan(500);
-  expect(released.filter((promise) => !promises.has(promise))).toEqual([WITHDRAWN]);
+  expect(released.filter((promise) => !promises.has(promise))).toEqual(
+    released.filter((promise) => promise === WITHDRAWN),
+  );
 });
