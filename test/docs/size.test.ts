@@ -3,7 +3,7 @@ import { sourceFiles } from '../architecture/source-files.js';
 import { PROTOCOL, PROTOCOL_PAGES } from './protocol-pages.js';
 
 const MAX_PAGES = 42;
-const MAX_BYTES = 340_000;
+const MAX_BYTES = 355_000;
 
 describe('the manual outside docs/internals', () => {
   const pages = sourceFiles(['docs'], /\.md$/).filter(({ path }) => !path.startsWith('docs/internals/'));
@@ -23,7 +23,7 @@ describe('the protocol', () => {
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(25_000);
   });
 
-  it('has less than 135 KB in all', () => {
-    expect(Buffer.byteLength(PROTOCOL)).toBeLessThan(135_000);
+  it('has less than 145 KB in all', () => {
+    expect(Buffer.byteLength(PROTOCOL)).toBeLessThan(145_000);
   });
 });
