@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { InstancePluginSource } from '../../lib/cli/command.js';
-import { firstOf } from '../../lib/core/plan/zones/zones-left.js';
+import { firstOf } from '../../lib/core/text/first-of.js';
 import { stateFolder } from '../../lib/local/disk/state-folder.js';
 import { instancesOnRecord } from '../../lib/local/instance-plugins/instances-on-record.js';
 import type {

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { firstOf } from '../core/plan/zones/zones-left.js';
+import { firstOf } from '../core/text/first-of.js';
 import type { Context, Flag, Given } from './command.js';
 import { listFolder } from './documents.js';
 import { usage } from './failure.js';

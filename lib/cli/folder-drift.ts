@@ -1,5 +1,5 @@
 import { isJsonObject } from '../core/base/json.js';
-import { firstOf } from '../core/plan/zones/zones-left.js';
+import { firstOf } from '../core/text/first-of.js';
 import type { CommandResult, Context } from './command.js';
 import { Failure } from './failure.js';
 import type { GroupFiles } from './group-files.js';

@@ -1,9 +1,9 @@
 import { InvalidInputError, NotFoundError } from '../../core/base/errors.js';
 import { type GroupId, groupId, logicalId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
-import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { bootText } from '../../core/spec/boot-text.js';
 import type { Allocation, Revision } from '../../core/spec/group-spec.js';
+import { firstOf } from '../../core/text/first-of.js';
 import { quoted } from '../../core/text/schema-issues.js';
 import type { Flavor } from '../../ports/flavor.js';
 import type { Params, Result } from '../api-types.js';

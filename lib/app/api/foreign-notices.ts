@@ -1,6 +1,6 @@
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { change } from '../../core/state/advice/step.js';
+import { firstOf } from '../../core/text/first-of.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
 import type { FleetProblemView } from '../views/api-views.js';

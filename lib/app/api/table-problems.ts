@@ -1,7 +1,7 @@
 import type { GroupId } from '../../core/base/ids.js';
 import { GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
-import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { change, inspect } from '../../core/state/advice/step.js';
+import { firstOf } from '../../core/text/first-of.js';
 import { plural } from '../../core/text/plural.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';

@@ -1,5 +1,5 @@
-import { firstOf } from '../../core/plan/zones/zones-left.js';
 import { inspect, thaw } from '../../core/state/advice/step.js';
+import { firstOf } from '../../core/text/first-of.js';
 import type { GroupLine, ProblemView } from './api-views.js';
 import { commandsOf, stepView } from './problem-views.js';
 

@@ -1,7 +1,7 @@
 import type { StateView } from '../../app/views/api-views.js';
 import type { AttentionEntry } from '../../app/views/fold-attention.js';
 import { stepsOf } from '../../app/views/problem-views.js';
-import { firstOf } from '../../core/plan/zones/zones-left.js';
+import { firstOf } from '../../core/text/first-of.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import type { Context } from '../command.js';
 import type { Style } from './paint.js';

@@ -1,5 +1,5 @@
 import { isJsonObject, type Json, type JsonObject } from '../../core/base/json.js';
-import { firstOf } from '../../core/plan/zones/zones-left.js';
+import { firstOf } from '../../core/text/first-of.js';
 import { plainText } from '../../core/text/plain-text.js';
 import { plural } from '../../core/text/plural.js';
 import { quoted } from '../../core/text/schema-issues.js';

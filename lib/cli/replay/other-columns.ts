@@ -1,4 +1,4 @@
-import { firstOf } from '../../core/plan/zones/zones-left.js';
+import { firstOf } from '../../core/text/first-of.js';
 import { quoted } from '../../core/text/schema-issues.js';
 import type { Row } from './csv-rows.js';
 import { LoadFileError } from './load-file-error.js';

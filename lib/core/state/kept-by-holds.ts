@@ -5,10 +5,10 @@ import type { KeptByHolds, StatusReport } from '../group/group-status.js';
 import { classify } from '../member/classify.js';
 import { type InstanceRecord, stopCause } from '../member/instance.js';
 import { awaitsLargerVolume } from '../member/standing.js';
-import { firstOf } from '../plan/zones/zones-left.js';
 import type { Plan } from '../plan.js';
 import { isHeld } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
+import { firstOf } from '../text/first-of.js';
 import { clipped } from '../text/issue-path.js';
 import type { WaitReason } from '../wait.js';
 

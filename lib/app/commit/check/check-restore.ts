@@ -1,5 +1,5 @@
 import { logicalId } from '../../../core/base/ids.js';
-import { firstOf } from '../../../core/plan/zones/zones-left.js';
+import { firstOf } from '../../../core/text/first-of.js';
 import { isSeed, seedSlot, seedSnapshots } from '../../../core/volumes/restore.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
 import { placeOfVolume } from '../../views/volume-views.js';

@@ -1,7 +1,7 @@
 import { parseListing } from '../../../core/member/plugin-listing.js';
 import { GROUP_TAG, STACK_TAG } from '../../../core/member/tags.js';
-import { firstOf } from '../../../core/plan/zones/zones-left.js';
 import { instancePluginOf } from '../../../core/spec/instance-plugin.js';
+import { firstOf } from '../../../core/text/first-of.js';
 import { plural } from '../../../core/text/plural.js';
 import { isNoAnswer } from '../../health/start-command.js';
 import type { Runtime } from '../../runtime.js';

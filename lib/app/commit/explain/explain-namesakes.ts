@@ -1,6 +1,6 @@
 import type { GroupRecord } from '../../../core/group/group-record.js';
 import { STACK_TAG } from '../../../core/member/tags.js';
-import { firstOf } from '../../../core/plan/zones/zones-left.js';
+import { firstOf } from '../../../core/text/first-of.js';
 import { plural } from '../../../core/text/plural.js';
 import { quoted } from '../../../core/text/schema-issues.js';
 

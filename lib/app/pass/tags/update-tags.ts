@@ -3,7 +3,6 @@ import { freezeInForce } from '../../../core/group/freeze.js';
 import { FAR_AWAY, type GroupRecord } from '../../../core/group/group-record.js';
 import { isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
 import { TOKEN_KEPT_MS } from '../../../core/order.js';
-import { firstOf } from '../../../core/plan/zones/zones-left.js';
 import type { Problem } from '../../../core/problem/problem.js';
 import { type TagChanges, tagChanges } from '../../../core/tags/tag-changes.js';
 import { EC2_MAX_TAGS } from '../../../core/tags/tag-limits.js';
@@ -15,6 +14,7 @@ import {
   tagRefusalOf,
   type Update,
 } from '../../../core/tags/tagging.js';
+import { firstOf } from '../../../core/text/first-of.js';
 import { plural } from '../../../core/text/plural.js';
 import { loadTags } from '../../tag-sets.js';
 import { readCommands } from '../follow-commands.js';

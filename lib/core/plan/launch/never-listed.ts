@@ -3,8 +3,8 @@ import type { GroupRecord } from '../../group/group-record.js';
 import type { Observation } from '../../group/observation.js';
 import { type InstanceDescription, type InstanceRecord, providerOf } from '../../member/instance.js';
 import { isNeverListed } from '../../member/standing.js';
+import { firstOf } from '../../text/first-of.js';
 import { type Blocker, blocked } from '../../wait.js';
-import { firstOf } from '../zones/zones-left.js';
 
 /**
  * Why the group may launch nothing: EC2 has never listed an instance that is older than any read, so further ones would probably run

@@ -8,12 +8,13 @@ import type { Counts, Plan } from '../../plan.js';
 import { isHeld, isRolling } from '../../rollout.js';
 import type { StatusLine } from '../../state/status-line.js';
 import { tagOfEarlierLine } from '../../text/earlier-messages.js';
+import { firstOf } from '../../text/first-of.js';
 import type { Wait } from '../../wait.js';
 import { quorumUnavailable } from '../quorum.js';
 import { retainedProblem } from '../remove/retention-limit.js';
 import { inBucket, launchOrders, onOrder, type Situation, sizeOf, staying } from '../situation.js';
 import { adviceLine } from '../spot/advice-brake.js';
-import { evacuationLines, firstOf } from '../zones/zones-left.js';
+import { evacuationLines } from '../zones/zones-left.js';
 import { emptyPlaces, unaccounted } from './divergence.js';
 
 /** The differences from the spec, as lines for the status; empty when there are none. */

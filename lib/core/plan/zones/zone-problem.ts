@@ -1,9 +1,10 @@
 import { untimed } from '../../base/plan-clock.js';
 import { EVACUATED_FOR_MS } from '../../group/evacuation.js';
 import type { Problem } from '../../problem/problem.js';
+import { firstOf } from '../../text/first-of.js';
 import type { Situation } from '../situation.js';
 import { AVOIDED_MS } from './failing-zone.js';
-import { firstOf, zonesLeft } from './zones-left.js';
+import { zonesLeft } from './zones-left.js';
 
 /** Names the zone that the group's failures share, and afterwards the zone that its launches avoid. */
 export const zoneProblem = (situation: Situation): Problem | undefined => {

@@ -10,6 +10,7 @@ import { asideText } from '../../member/set-aside.js';
 import { isStaying } from '../../member/standing.js';
 import type { Revision } from '../../spec/group-spec.js';
 import { poolsForSlot } from '../../spec/pools.js';
+import { firstOf } from '../../text/first-of.js';
 import { zoneOfPool } from '../launch/closed-pools.js';
 
 /** The effect of evacuated zones on the members of a group. */
@@ -127,9 +128,3 @@ export const evacuationLines = ({ closed, leaving, staying }: ZonesLeft, members
     ];
     return [`${evacuationText(evacuation)}: ${parts.join(', ')}`];
   });
-
-/** `a, b and 3 more`. */
-export const firstOf = (items: readonly string[], most: number): string => {
-  const more = items.length - most;
-  return `${items.slice(0, most).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
-};
