@@ -58,8 +58,10 @@ const handleWake = async (runtime: Runtime, body: string, invocation: Invocation
 };
 
 /**
- * Runs passes for wakes and rollout steps. It also performs the EC2 calls and node commands that other functions may
- * not.
+ * Reconciles one group: it compares the desired state in DynamoDB with DescribeInstances and the health checks, stores its decisions,
+ * and then launches or terminates instances. A message from SQS or a step of a rolling update invokes it.
+ *
+ * Only this function's role may change instances, so it also runs the dry runs and node commands of the group API.
  */
 export const task = (runtime: Runtime) => {
   const handle = (event: Requests, context: LambdaContext) => {

@@ -5,7 +5,10 @@ import { once } from './once.js';
 import { recorded } from './recorded.js';
 import { awsRuntime } from './runtime.js';
 
-/** Each minute: wakes the groups that need a pass. */
+/**
+ * Compares all groups in DynamoDB with one listing of DescribeInstances and with the health checks, each minute. It queues a message
+ * for `reconcile` for each group that has changed or has work due, so a lost EC2 event only delays a repair.
+ */
 export const task = (runtime: Runtime) =>
   recorded(
     runtime,
