@@ -95,7 +95,7 @@ describe('the package', () => {
 
   it('contains no tests, sources or stray files', () => {
     const allowed =
-      /^(bin\/holdfast\.js|dist\/(bin|console|lib|lambdas|terraform|types)\/|dist\/holdfast\.template\.json$|docs\/|statemachines\/|terraform\/[a-z-]+\/[a-z]+\.tf$|examples\/|schema\/|package\.json$|README\.md$|CHANGELOG\.md$|CONTRIBUTING\.md$|SECURITY\.md$|LICENSE$)/;
+      /^(bin\/holdfast\.js|dist\/(bin|console|lib|lambdas|terraform|types)\/|dist\/holdfast\.template\.json$|docs\/|lambdas\/README\.md$|statemachines\/|terraform\/[a-z-]+\/[a-z]+\.tf$|examples\/|schema\/|package\.json$|README\.md$|CHANGELOG\.md$|CONTRIBUTING\.md$|SECURITY\.md$|LICENSE$)/;
     expect(files.filter((it) => !allowed.test(it))).toEqual([]);
     expect(files.filter((it) => /\.test\.|(?<!\.d)\.ts$/.test(it)).sort()).toEqual([
       'examples/azure-vm/app.ts',
