@@ -13,7 +13,10 @@ stop_lanes() {
 print_heading() { printf '\n== %s\n' "$*"; }
 
 # record_result SECONDS PASSED FAILED NAME
-record_result() { printf '%s\t%s\t%s\t%s\n' "$@" >>"$work/results"; }
+record_result() {
+  printf '%s\t%s\t%s\t%s\n' "$@" >>"$work/results"
+  printf 'Took %s s: %s\n' "$1" "$4"
+}
 
 # Steps run at low priority by default, so that suites on the real clock do not time out.
 priority='nice -n 10'
