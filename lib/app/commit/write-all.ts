@@ -3,6 +3,7 @@ import type { GroupId, SpecHash } from '../../core/base/ids.js';
 import { chunks, mapInFlight } from '../../core/base/in-flight.js';
 import type { GroupEvent } from '../../core/group/group-event.js';
 import type { StoredSpec } from '../../core/spec/group-spec.js';
+import { firstOf } from '../../core/text/first-of.js';
 import type { OpenCommit } from '../../ports/group-store.js';
 import type { Wake } from '../../ports/outbox.js';
 import type { Committed } from '../api-types.js';
@@ -114,11 +115,10 @@ const partlyDone = (
     );
     return new InvalidInputError([{ path: '', message: progress }, ...issues]);
   }
-  const names = failed.slice(0, MAX_LISTED).map(({ id, error }) => `"${id}" (${error.message})`);
-  const more = failed.length > MAX_LISTED ? ` and ${failed.length - MAX_LISTED} more` : '';
+  const names = failed.map(({ id, error }) => `"${id}" (${error.message})`);
   const follows = later && open ? '; those that were only delayed will be committed automatically' : '';
   const { name } = (later ?? failed[0])?.error ?? { name: 'Conflict' };
-  return new HoldfastError(name, `${progress}; not ${names.join(', ')}${more}${follows}`);
+  return new HoldfastError(name, `${progress}; not ${firstOf(names, MAX_LISTED)}${follows}`);
 };
 
 const MAX_LISTED = 10;

@@ -1,5 +1,6 @@
 import { explainChange, explainNew } from '../../../core/spec/explain-commit.js';
 import { declaredSize, type Revision } from '../../../core/spec/group-spec.js';
+import { firstOf } from '../../../core/text/first-of.js';
 import { endedBy } from '../commit-rules.js';
 import type { Compared } from '../compare-members.js';
 
@@ -31,8 +32,7 @@ const MAX_LISTED = 5;
 /** Adoption replaces no instance, so the plan tells the user how to apply the declared config. */
 export const explainAdopted = ({ asAdopted: ids }: Compared, { spec }: Revision): string => {
   if (ids.length === 0) return '';
-  const more = ids.length > MAX_LISTED ? ` and ${ids.length - MAX_LISTED} more` : '';
   const { id, updating } = spec;
   const how = updating.strategy === 'rolling' ? `; holdfast group restart ${id} replaces all instances` : '';
-  return `Adopted with another config, and left as they are: ${ids.slice(0, MAX_LISTED).join(', ')}${more}${how}`;
+  return `Adopted with another config, and left as they are: ${firstOf(ids, MAX_LISTED)}${how}`;
 };

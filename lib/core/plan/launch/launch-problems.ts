@@ -3,6 +3,7 @@ import type { Cause } from '../../problem/cause.js';
 import type { Problem } from '../../problem/problem.js';
 import { candidatesOf, typeOf } from '../../revision/candidate.js';
 import type { Pool, Revision } from '../../spec/group-spec.js';
+import { firstOf } from '../../text/first-of.js';
 import { type Blocker, deferred } from '../../wait.js';
 import { inBucket, type Situation, sizeOf } from '../situation.js';
 import { inMarket, spotFullNow } from '../spot/spot-markets.js';
@@ -43,10 +44,9 @@ export const launchOptionFailing = ({ group, revision, now }: Situation): Proble
   )
     return undefined;
   const names = [...new Set(failures.map(scopeText))].sort();
-  const more = names.length > 3 ? ` and ${names.length - 3} more` : '';
   return {
     name: 'launch option failing',
-    why: `launches avoid ${names.slice(0, 3).join(', ')}${more}: ${last.reason}`,
+    why: `launches avoid ${firstOf(names, 3)}: ${last.reason}`,
     cause: last.failure.cause,
   };
 };
