@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { CELLS, nameOf } from './clusters/cells.js';
 import { playCell } from './clusters/play-cell.js';
-import { SERIES } from './generators/series.js';
 import type { SENT_WHILE_PLAYED } from './generators/unreached.js';
 import { runStory as runLeaderStory } from './leader/run-story.js';
 import { runStory } from './runner/run-story.js';
+import { STORIES } from './runner/stored-stories.js';
 
 type Played = Promise<{ readonly lines: readonly string[] }>;
 
@@ -16,8 +16,11 @@ const cell = (name: string): Played => {
 
 /** For each, a story and the line of its trace that shows the accepted request. */
 const PROOFS: Readonly<Record<(typeof SENT_WHILE_PLAYED)[number], readonly [() => Played, RegExp]>> = {
-  'Group.CompleteHook': [() => runStory(SERIES.keys(12)), /< BeforeService of .*"Accepted":true/],
-  'Volume.Forget': [() => runStory(SERIES.plain(13)), /< Volume\.Forget: ok$/],
+  'Group.CompleteHook': [
+    () => runStory(STORIES.read('function-completes-a-hook')),
+    /< BeforeService of .*"Accepted":true/,
+  ],
+  'Volume.Forget': [() => runStory(STORIES.read('user-forgets-a-lost-volume')), /< Volume\.Forget: ok$/],
   'Flavor.Recover': [() => runLeaderStory(432), /> Flavor\.Recover .*: ok$/],
   'flavor:cluster.Keep': [() => runLeaderStory(420), /> Group\.CommitGroup .*"Keep":\d.*: ok$/],
   'Flavor.Restore': [() => cell('etcd/root/restore/follower-lost/during'), /> Flavor\.Restore: ok$/],

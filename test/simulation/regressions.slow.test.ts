@@ -1,28 +1,12 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { crowdedStoryOf } from './generators/crowded.js';
 import { storyOf } from './generators/plain.js';
-import type { Story } from './generators/story.js';
 import { runStory } from './runner/run-story.js';
-
-const FOLDER = new URL('./regressions/', import.meta.url);
-
-/** A story that once failed. Its file name gives the situation, and `found` the fault. */
-interface Regression {
-  readonly found: string;
-  readonly story: Story;
-}
-
-const regressions = readdirSync(FOLDER)
-  .filter((file) => file.endsWith('.json'))
-  .map((file) => ({
-    name: file.replace('.json', '').replaceAll('-', ' '),
-    ...(JSON.parse(readFileSync(new URL(file, FOLDER), 'utf8')) as Regression),
-  }));
+import { REGRESSIONS } from './runner/stored-stories.js';
 
 describe('the simulation', () => {
-  it.each(regressions)('holds every rule in the story of $name', async ({ story }) => {
-    expect((await runStory(story)).violations).toEqual([]);
+  it.each(REGRESSIONS.names())('holds every rule in the story of %s', async (name) => {
+    expect((await runStory(REGRESSIONS.read(name))).violations).toEqual([]);
   });
 
   it('runs a seed identically twice, line by line', async () => {

@@ -15,7 +15,7 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'protected',
-    seed: 2,
+    story: 'commits-and-an-unwatch',
   },
   {
     name: 'roll protected members',
@@ -23,7 +23,7 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
     find: "'it is the rollout': ['rollout'],",
     replace: "'it is the rollout': ['rollout', 'protection'],",
     rule: 'protected',
-    seed: 2,
+    story: 'commits-and-an-unwatch',
   },
   {
     name: 'terminate members in standby',
@@ -38,7 +38,7 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'standby',
-    seed: 2,
+    story: 'commits-and-an-unwatch',
   },
   {
     name: 'set members aside for ever',
@@ -53,7 +53,7 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'forgotten',
-    seed: 2,
+    story: 'commits-and-an-unwatch',
   },
   {
     name: 'believe an old read that an instance has its tag',
@@ -61,6 +61,6 @@ export const ASIDE_MUTANTS: readonly Mutant[] = [
     find: 'tag(client, ours, [owner])',
     replace: 'tag(client, [], [owner])',
     rule: 'stranger',
-    seed: 14,
+    story: 'failed-rollout-and-stale-reads-of-tags',
   },
 ];

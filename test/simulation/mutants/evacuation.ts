@@ -8,7 +8,7 @@ export const EVACUATION_MUTANTS: readonly Mutant[] = [
     find: 'noRoom: [...group.noRoom, ...closed]',
     replace: 'noRoom: [...group.noRoom, ...closed.slice(closed.length)]',
     rule: 'evacuated',
-    seed: 7,
+    story: 'zone-evacuation',
   },
   {
     name: 'leave a zone before the stand-ins are in service',
@@ -16,6 +16,6 @@ export const EVACUATION_MUTANTS: readonly Mutant[] = [
     find: 'least: sizeOf(situation),\n      why: `',
     replace: 'least: sizeOf(situation) - 1,\n      why: `',
     rule: 'evacuated',
-    seed: 7,
+    story: 'zone-evacuation',
   },
 ];

@@ -8,7 +8,7 @@ export const HOOK_MUTANTS: readonly Mutant[] = [
     find: 'if (against !== undefined) heard.set',
     replace: 'if (against === null) heard.set',
     rule: 'unanswered',
-    seed: 5,
+    story: 'jumping-load-and-unanswered-hooks',
   },
   {
     name: 'let a rollout launch beside its draining members',
@@ -16,7 +16,7 @@ export const HOOK_MUTANTS: readonly Mutant[] = [
     find: "order.context !== 'rolling_update' &&",
     replace: '',
     rule: 'ceiling',
-    seed: 5,
+    story: 'jumping-load-and-unanswered-hooks',
   },
   {
     name: 'wait for a hook for ever',
@@ -24,6 +24,6 @@ export const HOOK_MUTANTS: readonly Mutant[] = [
     find: 'const timeout = wait.timeoutSeconds * 1000;',
     replace: 'const timeout = 1e9;',
     rule: 'deadline',
-    seed: 5,
+    story: 'jumping-load-and-unanswered-hooks',
   },
 ];

@@ -31,9 +31,9 @@ export interface Mutant extends Edit {
   readonly also?: readonly Edit[];
   /** The rule that has to fail. Others may fail too. */
   readonly rule: Rule;
-  /** The story in which the rule fails. `npm run simulate:mutants -- --search` finds another. */
-  readonly seed: number;
-  /** The series of that story; `plain` when absent. */
+  /** The file in `../stories` in which the rule fails. `npm run simulate:mutants -- --search` writes it. */
+  readonly story: string;
+  /** The series in which `--search` looks; `plain` when absent. */
   readonly series?: Series;
 }
 
@@ -46,7 +46,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace: '...(asIntended',
     also: [{ file: 'lib/app/pass/pass-state.ts', find: '...editionOf(state.group, change),', replace: '' }],
     rule: 'fence',
-    seed: 9,
+    story: 'late-writes-after-a-stopped-execution',
   },
   {
     name: 'forget the launches on the ledger',
@@ -54,7 +54,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'launchOrders(situation).reduce((sum, order) => sum + order.count, 0);',
     replace: '0;',
     rule: 'ceiling',
-    seed: 20,
+    story: 'restart-with-dying-launches',
   },
   {
     name: 'treat an empty read as proof',
@@ -62,7 +62,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'now >= goneFrom(record, absentSince) ? now : undefined',
     replace: 'now',
     rule: 'ceiling',
-    seed: 19,
+    story: 'stale-reads-hide-members',
   },
   {
     name: 'count a young absent instance as gone',
@@ -77,7 +77,7 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'ceiling',
-    seed: 34,
+    story: 'lagging-reads-hide-young-instances',
   },
   {
     name: 'ignore the budget when healthy members are terminated',
@@ -85,7 +85,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: '!(floor.why || places.mayCost(entry))',
     replace: '!floor.why',
     rule: 'budget',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'send an order again under another token',
@@ -94,7 +94,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace:
       'const { count, subnet, instanceType, market } = order; const token = mine ? order.id : runtime.random.id();',
     rule: 'ledger',
-    seed: 3,
+    story: 'lost-answers-and-crashes-while-pets-shut-down-slowly',
   },
   {
     name: 'reuse a token across passes',
@@ -102,7 +102,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'id: orderId(state.runtime.random.id()),\n    ...launch,',
     replace: 'id: orderId("launch " + state.group.id + revision.number),\n    ...launch,',
     rule: 'token',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'abandon an order that was not answered',
@@ -110,7 +110,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: "return { kind: 'open', reason: error.message, throttled: false, ...doubt };",
     replace: "return { kind: 'refused', reason: error.message + String(doubt), why: 'no-room' };",
     rule: 'ceiling',
-    seed: 607,
+    story: 'unanswered-launch-takes-effect',
   },
   {
     name: 'order under a freeze',
@@ -118,7 +118,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'const held = heldBack(group, now);',
     replace: 'const held = [heldBack(group, now)].at(1);',
     rule: 'freeze',
-    seed: 4,
+    story: 'impaired-members-and-a-freeze',
   },
   {
     name: 'launch one more than the maximum size',
@@ -127,7 +127,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace:
       'const there = present.length + onOrder(situation); const filled = there - Number(there < sizeOf(situation));',
     rule: 'ceiling',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'publish no event for an order',
@@ -135,7 +135,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'const untold = state.group.orders.filter((order) => !order.told);',
     replace: "const untold = state.group.orders.filter((order) => !order.told && order.kind === 'launch');",
     rule: 'event',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'publish no event for the orders of a pass that died',
@@ -143,7 +143,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: '  await publishOrderEvents(state);\n',
     replace: '',
     rule: 'event',
-    seed: 10,
+    story: 'lost-answers-beside-a-foreign-instance',
   },
   {
     name: 'grow a quorum of two last',
@@ -151,7 +151,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'return growsFirst ? undefined : basis;',
     replace: 'return growsFirst ? basis : basis;',
     rule: 'liveness',
-    seed: 63,
+    story: 'quorum-of-two-grows',
   },
   {
     name: 'launch before the order is on the ledger',
@@ -159,7 +159,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'orders: [...state.group.orders.filter((order) => !isOverruled(order, ended)), ...orders],',
     replace: 'orders: state.group.orders,',
     rule: 'ledger',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'replace a member that is only absent',
@@ -167,7 +167,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: "if (member.absentSince !== undefined) return 'absent';",
     replace: "if (member.absentSince !== undefined) return 'gone';",
     rule: 'ceiling',
-    seed: 19,
+    story: 'stale-reads-hide-members',
   },
   {
     name: 'call a member healthy while it boots',
@@ -176,7 +176,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace:
       "member = { ...member, everHealthy: true, health: member.everHealthy ? member.health : 'healthy' };\n  const served = !proving;",
     rule: 'budget',
-    seed: 2,
+    story: 'commits-and-an-unwatch',
   },
   {
     name: 'plan for a group that is not watched',
@@ -184,7 +184,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: "if (watch !== 'watched') return { actions: [], waits: [], causes: new Map() };",
     replace: '',
     rule: 'watch',
-    seed: 2,
+    story: 'commits-and-an-unwatch',
   },
   {
     name: 'set no timer',
@@ -192,7 +192,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'return Math.min(FAR_AWAY, now.next());',
     replace: 'return FAR_AWAY;',
     rule: 'liveness',
-    seed: 28,
+    story: 'rollback-with-unreliable-events',
   },
   {
     name: 'close an order without putting its instances on record',
@@ -200,7 +200,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'await saveRecords(state, fresh);',
     replace: '',
     rule: 'ceiling',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'round the budget up where it has to be rounded down',
@@ -208,7 +208,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: "resolveAmount(spec.updating.maxUnavailable, size, 'down');",
     replace: "resolveAmount(spec.updating.maxUnavailable, size, 'up');",
     rule: 'budget',
-    seed: 8,
+    story: 'spot-group-with-a-budget-in-percent',
   },
   {
     name: 'terminate one more than the budget allows',
@@ -216,7 +216,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'floor: Math.max(0, size - maxUnavailable), ceiling,',
     replace: 'floor: Math.max(0, size - maxUnavailable - 1), ceiling,',
     rule: 'budget',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'decide by the revision that a warm function remembers',
@@ -224,7 +224,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'const warm = known.get(key);',
     replace: 'const warm = [...known.values()].find((it) => it.spec.id === group.id);',
     rule: 'liveness',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'call a member outdated for its age',
@@ -233,7 +233,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace:
       'outdated: isOutdated(member, declared) || (typeof now === "number" ? now : now.instant) - member.launchedAt > 240_000,',
     rule: 'cause',
-    seed: 3,
+    story: 'lost-answers-and-crashes-while-pets-shut-down-slowly',
   },
   {
     name: 'never end a rollout',
@@ -241,7 +241,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: "into(rollout, 'bake', input.now, bake) : succeeded(rollout, input);",
     replace: "into(rollout, 'bake', input.now, bake) : rollout;",
     rule: 'rollout',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'leave an execution running when its rollout is over',
@@ -249,7 +249,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: "if (!isRolling(rollout)) return { ...wait(0, rollout), next: 'end' };",
     replace: 'if (!isRolling(rollout)) return wait(60, rollout);',
     rule: 'leftover',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'terminate any member of a quorum, and any number at once',
@@ -264,7 +264,7 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'quorum',
-    seed: 40,
+    story: 'cluster-reaches-its-lifetime',
   },
   {
     name: 'order by a revision that was replaced',
@@ -272,7 +272,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'const warm = known.get(key);',
     replace: 'const warm = [...known.values()].find((it) => it.spec.id === group.id);',
     rule: 'revision',
-    seed: 2,
+    story: 'commits-and-an-unwatch',
   },
   ...SCALING_MUTANTS,
   ...OUTCOME_MUTANTS,
@@ -286,7 +286,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: "const onDemand = Math.min(count, Math.max(0, wanted['on-demand'] - there['on-demand']));",
     replace: 'const onDemand = 0;',
     rule: 'base',
-    seed: 8,
+    story: 'spot-group-with-a-budget-in-percent',
   },
   {
     name: 'launch no stand-in before an interrupted instance is gone',
@@ -295,7 +295,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace:
       "inBucket(situation, 'leaving').filter((entry) => entry || isDisplaced(situation, entry)).length",
     rule: 'notice',
-    seed: 128,
+    story: 'spot-interruptions-with-scarce-capacity',
   },
   {
     name: 'fill the place of a pet that is shutting down',
@@ -310,7 +310,7 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'slot',
-    seed: 3,
+    story: 'lost-answers-and-crashes-while-pets-shut-down-slowly',
   },
   {
     name: 'count any instance with our tags as a member',
@@ -318,7 +318,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'description.token && ours.get(description.token);',
     replace: 'description.token ? ours.get(description.token) : {};',
     rule: 'stranger',
-    seed: 10,
+    story: 'lost-answers-beside-a-foreign-instance',
   },
   {
     name: 'write orders whatever was commanded meanwhile',
@@ -326,7 +326,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: '...(asIntended ? { intent } : {}),',
     replace: '',
     rule: 'intent',
-    seed: 57,
+    story: 'command-overtakes-a-pass',
   },
   {
     name: 'assume that no page of EC2 is empty',
@@ -335,7 +335,7 @@ export const MUTANTS: readonly Mutant[] = [
     replace:
       'const [first, ...more] = page.Reservations ?? []; for (const reservation of [first, ...more]) {',
     rule: 'error',
-    seed: 1,
+    story: 'rollouts-and-a-rollback-among-failing-members',
   },
   {
     name: 'read again without a pause until EC2 confirms its event',
@@ -350,7 +350,7 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'stall',
-    seed: 24,
+    story: 'events-arrive-before-lagging-reads',
   },
   {
     name: 'call every new instance older than a restart',
@@ -358,7 +358,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'member.afterRestart !== restartBefore &&\n    bootingSince(member) < restartBefore',
     replace: 'member.launchedAt < restartBefore + 1000',
     rule: 'churn',
-    seed: 20,
+    story: 'restart-with-dying-launches',
   },
   {
     name: 'count unknown members as unhealthy',
@@ -366,7 +366,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'if (served) return member.health;',
     replace: "if (served) return member.health === 'healthy' ? 'healthy' : 'unhealthy';",
     rule: 'unknown',
-    seed: 62,
+    story: 'members-are-cut-off',
   },
   {
     name: 'overlook that a member has lost a tag',
@@ -374,7 +374,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'untagged: lostTags && isLive(state),',
     replace: 'untagged: false,',
     rule: 'untagged',
-    seed: 37,
+    story: 'member-loses-a-tag',
   },
   ...ASIDE_MUTANTS,
   ...EVACUATION_MUTANTS,
@@ -386,7 +386,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'lifetimeSeconds * 1000',
     replace: 'lifetimeSeconds * 500',
     rule: 'cause',
-    seed: 40,
+    story: 'cluster-reaches-its-lifetime',
   },
   {
     name: 'replace a pet that has its network interface',
@@ -394,7 +394,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'networkInterface === undefined || networkInterface === declared',
     replace: 'networkInterface === undefined',
     rule: 'churn',
-    seed: 6,
+    story: 'pets-with-network-interfaces',
   },
   ...VOLUME_MUTANTS,
   ...JOIN_MUTANTS,

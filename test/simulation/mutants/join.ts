@@ -8,7 +8,7 @@ export const JOIN_MUTANTS: readonly Mutant[] = [
     find: "Join: joinsOf(properties).join(' ')",
     replace: "Join: ''",
     rule: 'quorum',
-    seed: 45,
+    story: 'group-joins-a-cluster-and-retires-its-members',
   },
   {
     name: 'destroy a group that has joined without its members leaving',
@@ -16,6 +16,6 @@ export const JOIN_MUTANTS: readonly Mutant[] = [
     find: "task('itself', properties, context, privateIp ?? logicalId)",
     replace: 'undefined',
     rule: 'quorum',
-    seed: 106,
+    story: 'joined-group-is-destroyed',
   },
 ];

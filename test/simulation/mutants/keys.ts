@@ -7,7 +7,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'failingZone?.replaced.has(member.id)',
     replace: 'false',
     rule: 'outage',
-    seed: 25,
+    story: 'failing-zone',
     series: 'keys',
   },
   {
@@ -16,7 +16,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'return added.length === 0 ? holds : withHolds(holds, added, now);',
     replace: 'return holds;',
     rule: 'brake',
-    seed: 42,
+    story: 'spot-is-reclaimed-during-boot',
     series: 'keys',
   },
   {
@@ -25,7 +25,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: "['impaired', 'insufficient-data']",
     replace: "['impaired']",
     rule: 'describe',
-    seed: 25,
+    story: 'failing-zone',
     series: 'keys',
   },
   {
@@ -34,7 +34,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'alarmObstacle(rollout, updating.alarms, observed.alarms);',
     replace: 'alarmObstacle(rollout, [], observed.alarms);',
     rule: 'gate',
-    seed: 76,
+    story: 'alarm-during-a-rollout',
     series: 'keys',
   },
   {
@@ -43,7 +43,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'if (spec.protect) throw',
     replace: 'if (false) throw',
     rule: 'protect',
-    seed: 32,
+    story: 'destroy-of-a-protected-group',
     series: 'keys',
   },
   {
@@ -52,7 +52,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'now >= changedAt + cooldownSeconds * 1000',
     replace: 'now >= changedAt + 30_000',
     rule: 'growth',
-    seed: 93,
+    story: 'scaling-alarm-stays-raised',
     series: 'keys',
   },
   {
@@ -61,7 +61,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'const BLIND_MS = 600_000;',
     replace: 'const BLIND_MS = 60_000;',
     rule: 'growth',
-    seed: 198,
+    story: 'metric-falls-silent',
     series: 'keys',
   },
   {
@@ -70,7 +70,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: '  return events.some(',
     replace: '  return events.length >= 0 || events.some(',
     rule: 'unsigned',
-    seed: 35,
+    story: 'unsigned-commits-and-an-emergency',
     series: 'keys',
   },
   {
@@ -79,7 +79,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'provedBy(other, healthySeconds, runtime',
     replace: 'provedBy(other, 0, runtime',
     rule: 'image',
-    seed: 80,
+    story: 'image-comes-from-another-group',
     series: 'keys',
   },
   {
@@ -88,7 +88,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: "resolveAmount(spot.fallback, size, 'up') +",
     replace: 'size +',
     rule: 'fallback',
-    seed: 24,
+    story: 'spot-runs-out-with-a-limited-fallback',
     series: 'keys',
   },
   {
@@ -97,7 +97,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'first !== undefined && until <= now ?',
     replace: 'first !== undefined && until <= 0 ?',
     rule: 'joint',
-    seed: 16,
+    story: 'crash-during-a-joint-commit',
     series: 'keys',
   },
   {
@@ -106,7 +106,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: "context === 'rolling_update' && revision.spec.updating.skipDrain;",
     replace: "context === 'rolling_update';",
     rule: 'drain',
-    seed: 55,
+    story: 'rollout-with-a-stop-command',
     series: 'keys',
   },
   {
@@ -115,7 +115,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: 'if (!situation.spec.repair.enabled) return',
     replace: 'if (false) return',
     rule: 'cause',
-    seed: 43,
+    story: 'failing-zone-with-repair-disabled',
     series: 'keys',
   },
   {
@@ -124,7 +124,7 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
     find: '  if (unanswered)\n',
     replace: '  if (false)\n',
     rule: 'blame',
-    seed: 443,
+    story: 'new-members-give-no-verdict',
     series: 'keys',
   },
 ];

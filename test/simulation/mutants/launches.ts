@@ -8,7 +8,7 @@ export const LAUNCH_MUTANTS: readonly Mutant[] = [
     replace: "pace: 'usual'",
     rule: 'outage',
     series: 'long',
-    seed: 132,
+    story: 'growth-under-an-open-breaker',
   },
   {
     name: 'launch no stand-in for a halted member',
@@ -17,7 +17,7 @@ export const LAUNCH_MUTANTS: readonly Mutant[] = [
     replace: 'if (isHalted(entry) || !hasFailed(situation, entry))',
     rule: 'outage',
     series: 'long',
-    seed: 12,
+    story: 'halted-members',
   },
   {
     name: 'leave members that never answered out of a scale-in',
@@ -26,7 +26,7 @@ export const LAUNCH_MUTANTS: readonly Mutant[] = [
     replace: "|| isReturning(entry) || entry.bucket === 'unknown'",
     rule: 'surplus',
     series: 'long',
-    seed: 54,
+    story: 'scale-in-of-members-that-never-answered',
   },
   {
     name: 'launch a stand-in in spite of LaunchFirst false',
@@ -35,6 +35,6 @@ export const LAUNCH_MUTANTS: readonly Mutant[] = [
     replace: '',
     rule: 'ceiling',
     series: 'long',
-    seed: 24,
+    story: 'impaired-members-without-launch-first',
   },
 ];

@@ -8,7 +8,7 @@ export const LAW_MUTANTS: readonly Mutant[] = [
     replace: 'const held = first.plan.scaleInHeld;',
     rule: 'fixpoint',
     series: 'mixed',
-    seed: 2,
+    story: 'runners-scale-in-during-a-rollout',
   },
   {
     name: 'compare a Lifetime with the present without a timer',
@@ -17,7 +17,7 @@ export const LAW_MUTANTS: readonly Mutant[] = [
     replace: 'now.instant < expiresAt(member, lifetimeSeconds)',
     rule: 'timer',
     series: 'mixed',
-    seed: 1,
+    story: 'lifetime-ends-behind-a-gate',
   },
   {
     name: 'drop the wait of a member behind a gate',
@@ -26,7 +26,7 @@ export const LAW_MUTANTS: readonly Mutant[] = [
     replace: 'if (closed[at] === undefined && isFirst) held',
     rule: 'accounted',
     series: 'mixed',
-    seed: 1,
+    story: 'lifetime-ends-behind-a-gate',
   },
   {
     name: 'sleep until the absence of a young member could count',
@@ -35,7 +35,7 @@ export const LAW_MUTANTS: readonly Mutant[] = [
     replace: 'if (provedAt > 0) return undefined;',
     rule: 'poke',
     series: 'poked',
-    seed: 5,
+    story: 'launch-dies-behind-lagging-reads',
   },
   {
     name: 'hide a refused upload from status',
@@ -43,7 +43,7 @@ export const LAW_MUTANTS: readonly Mutant[] = [
     find: 'if (!isRefused) await runtime.store.dropOpenUpload(open);',
     replace: 'await runtime.store.dropOpenUpload(open);',
     rule: 'alarm',
-    seed: 501,
+    story: 'refused-upload',
   },
   {
     name: 'hide a failed rollout from status',
@@ -51,6 +51,6 @@ export const LAW_MUTANTS: readonly Mutant[] = [
     find: '...Problems.map(',
     replace: "...Problems.filter(({ Name }) => !Name.startsWith('rollout')).map(",
     rule: 'alarm',
-    seed: 14,
+    story: 'failed-rollout-and-stale-reads-of-tags',
   },
 ];

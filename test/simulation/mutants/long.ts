@@ -21,7 +21,7 @@ export const LONG_MUTANTS: readonly Mutant[] = [
     also: UNPREFERRED,
     rule: 'churn',
     series: 'long',
-    seed: 9,
+    story: 'spot-exchange-after-a-full-quota',
   },
   {
     name: 'repeat an exchange every 15 minutes for ever',
@@ -32,7 +32,7 @@ export const LONG_MUTANTS: readonly Mutant[] = [
     ],
     rule: 'rest',
     series: 'long',
-    seed: 9,
+    story: 'spot-exchange-after-a-full-quota',
   },
   {
     name: 'terminate an interrupted member at once if Fallback is limited',
@@ -41,7 +41,7 @@ export const LONG_MUTANTS: readonly Mutant[] = [
     replace: "serving.includes(entry) && situation.spec.spot?.fallback.kind !== 'count' &&",
     rule: 'notice',
     series: 'long',
-    seed: 4,
+    story: 'interruptions-with-a-limited-fallback',
   },
   {
     name: 'forget young instances that others have terminated',
@@ -50,7 +50,7 @@ export const LONG_MUTANTS: readonly Mutant[] = [
     replace: 'return lostAt < launchedAt',
     rule: 'losses',
     series: 'long',
-    seed: 35,
+    story: 'others-keep-terminating-young-instances',
   },
   {
     name: 'forget young instances that repair has terminated',
@@ -59,6 +59,6 @@ export const LONG_MUTANTS: readonly Mutant[] = [
     replace: '',
     rule: 'losses',
     series: 'long',
-    seed: 2,
+    story: 'young-instances-keep-failing',
   },
 ];

@@ -1,12 +1,11 @@
 /**
  * `npm run simulate:mutants [-- PART OF A NAME …] [--search [--from S] [--seeds N]]`: runs the stored story of each mutant, and fails
- * when the mutant's rule does not notice it. `--search` then looks for another seed, and stores it in the mutant.
+ * when the mutant's rule does not notice it. `--search` then looks for another story, and stores it.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { SERIES } from '../generators/series.js';
 import type { Story } from '../generators/story.js';
-import { FIXED_SEEDS } from '../witnesses/checks.js';
+import { STORIES } from '../runner/stored-stories.js';
 import { isOutcome } from '../witnesses/violation.js';
 import { MUTANTS, type Mutant } from './index.js';
 import { compileMutants, whyStale } from './mutated.js';
@@ -34,51 +33,38 @@ interface Verdict {
 
 const isClean = async (story: Story): Promise<boolean> => (await load()(story)).violations.length === 0;
 
-const replay = async (mutant: Mutant, seed: number, run = load(mutant)): Promise<Verdict> => {
-  const story = SERIES[mutant.series ?? 'plain'](seed);
+const replay = async (mutant: Mutant, story: Story, run = load(mutant)): Promise<Verdict> => {
   const { violations } = await run(story, { judgesOutcomes: isOutcome(mutant.rule) });
   const found = violations.find(({ rule }) => rule === mutant.rule);
   const { rule, message } = found ?? violations[0] ?? {};
   const what = rule === undefined ? 'no violation' : `${rule}: ${message?.split('\n')[0]?.slice(0, 140)}`;
-  if (found === undefined)
-    return { noticed: false, text: `seed ${seed} has to break ${mutant.rule}; ${what}` };
-  // CI runs the fixed seeds without a mutant anyway.
-  const isKnownClean = mutant.series === undefined && seed <= FIXED_SEEDS && seed === mutant.seed;
-  if (!isKnownClean && !(await isClean(story)))
-    return { noticed: false, text: `seed ${seed} fails without the mutant, too` };
-  return { noticed: true, text: `seed ${seed}, ${what}` };
+  if (found === undefined) return { noticed: false, text: `its story has to break ${mutant.rule}; ${what}` };
+  if (!(await isClean(story))) return { noticed: false, text: 'its story fails without the mutant, too' };
+  return { noticed: true, text: what };
 };
 
 const search = async (mutant: Mutant): Promise<Verdict> => {
+  if (MUTANTS.some((other) => other !== mutant && other.story === mutant.story))
+    return { noticed: false, text: 'other mutants share its story: give `story` a new name first' };
   const run = load(mutant);
   const [from, count] = [Number(values.from), Number(values.seeds)];
   for (let seed = from; seed < from + count; seed += 1) {
-    const { noticed, text } = await replay(mutant, seed, run);
+    const story = SERIES[mutant.series ?? 'plain'](seed);
+    const { noticed, text } = await replay(mutant, story, run);
+    say(`  seed ${seed}: ${text}`);
     if (!noticed) continue;
-    storeSeed(mutant, seed);
-    return { noticed, text: `stored new ${text}` };
+    STORIES.write(mutant.story, `The mutant '${mutant.name}'.`, story);
+    return { noticed, text: `stored ${mutant.story}: ${text}` };
   }
   return { noticed: false, text: `none of ${count} seeds from ${from} breaks ${mutant.rule}` };
-};
-
-const storeSeed = ({ name }: Mutant, seed: number): void => {
-  for (const entry of readdirSync(new URL('.', import.meta.url))) {
-    const file = new URL(entry, import.meta.url);
-    const [before, after] = readFileSync(file, 'utf8').split(`name: '${name}',`);
-    if (after === undefined) continue;
-    writeFileSync(
-      file,
-      `${before}name: '${name}',${after.replace(/^ {4}seed: \d+,$/m, `    seed: ${seed},`)}`,
-    );
-    return;
-  }
-  throw new Error(`no file declares the mutant "${name}": set its seed to ${seed} by hand`);
 };
 
 const judge = async (mutant: Mutant): Promise<Verdict> => {
   const stale = whyStale(mutant);
   if (stale !== undefined) return { noticed: false, text: stale };
-  const verdict = await replay(mutant, mutant.seed);
+  const verdict = STORIES.names().includes(mutant.story)
+    ? await replay(mutant, STORIES.read(mutant.story))
+    : { noticed: false, text: `no story "${mutant.story}" is stored` };
   return verdict.noticed || !values.search ? verdict : search(mutant);
 };
 
@@ -90,5 +76,5 @@ for (const mutant of chosen) {
 }
 say(`${chosen.length - missed.length} of ${chosen.length} mutants were noticed`);
 if (missed.length > 0 && !values.search)
-  say(`to find new seeds: npm run simulate:mutants -- --search ${missed.join(' ')}`);
+  say(`to find new stories: npm run simulate:mutants -- --search ${missed.join(' ')}`);
 process.exitCode = missed.length === 0 ? 0 : 1;

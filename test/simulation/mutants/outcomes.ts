@@ -9,7 +9,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'first',
     rule: 'down',
     series: 'mixed',
-    seed: 63,
+    story: 'commit-at-size-zero',
   },
   {
     name: 'let a failing canary use every launch',
@@ -19,7 +19,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
       'if (revision !== situation.revision && situation.backoff.failures > 0) return { most: 0, blocker: deferred("pace", "") }; const { failures, notBefore, reason } = backoffFor(situation, revision);',
     rule: 'down',
     series: 'mixed',
-    seed: 10,
+    story: 'failing-canary-under-load',
   },
   {
     name: 'let a pet wait for capacity for ever',
@@ -28,7 +28,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: '',
     rule: 'down',
     series: 'mixed',
-    seed: 9,
+    story: 'pet-rollout-without-capacity',
   },
   {
     name: 'let cattle wait for capacity for ever',
@@ -37,7 +37,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'if (now.instant > 0 || !isOver ||',
     rule: 'down',
     series: 'mixed',
-    seed: 189,
+    story: 'cattle-rollout-without-capacity',
   },
   {
     name: 'call a revision tried that launched nothing',
@@ -46,7 +46,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: '',
     rule: 'untried',
     series: 'mixed',
-    seed: 63,
+    story: 'commit-at-size-zero',
   },
   {
     name: 'wake no group for its load',
@@ -55,7 +55,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: '): boolean => now < 0 && !isSameScaled(',
     rule: 'load',
     series: 'mixed',
-    seed: 36,
+    story: 'load-changes-while-a-rollout-waits',
   },
   {
     name: 'keep a size for a rollout that only waits',
@@ -64,7 +64,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'isRolling(rollout)',
     rule: 'load',
     series: 'mixed',
-    seed: 36,
+    story: 'load-changes-while-a-rollout-waits',
   },
   {
     name: 'call the old image up to date after a refresh',
@@ -73,7 +73,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'wholeSecond(entry.at) - 10_000;',
     rule: 'describe',
     series: 'mixed',
-    seed: 56,
+    story: 'refresh-finds-a-new-image',
   },
   {
     name: 'call a member healthy that has long been impaired',
@@ -81,7 +81,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     find: 'const changed = listed !== undefined && isChanged(run, group, seen);',
     replace: 'const changed = false;',
     rule: 'describe',
-    seed: 4,
+    story: 'impaired-members-and-a-freeze',
   },
   {
     name: 'count a freeze against the deadline of a rollout',
@@ -90,7 +90,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'before',
     rule: 'blame',
     series: 'mixed',
-    seed: 144,
+    story: 'freeze-during-a-rollout',
   },
   {
     name: 'count a freeze against the deadline of a drain',
@@ -99,7 +99,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'if (!isLate) return polled;',
     rule: 'blame',
     series: 'mixed',
-    seed: 216,
+    story: 'freeze-during-a-drain',
   },
   {
     name: 'launch beside an instance that was never listed',
@@ -108,7 +108,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'if (ids.length >= 0) return undefined;',
     rule: 'brake',
     series: 'mixed',
-    seed: 45,
+    story: 'scale-out-while-reads-show-no-instance',
   },
   {
     name: 'follow rebalance recommendations without end',
@@ -124,7 +124,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     ],
     rule: 'brake',
     series: 'mixed',
-    seed: 54,
+    story: 'repeated-rebalance-recommendations',
   },
   {
     name: 'leave outdated members out of the breaker',
@@ -133,7 +133,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: '!member.everHealthy || entry.outdated || entry.finished',
     rule: 'brake',
     series: 'mixed',
-    seed: 900,
+    story: 'mass-failure-of-outdated-members',
   },
   {
     name: 'roll back all failed members at once',
@@ -142,7 +142,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'false',
     rule: 'brake',
     series: 'mixed',
-    seed: 918,
+    story: 'mass-failure-before-a-rollback',
   },
   {
     name: 'delay a fix by the failures of its fallback',
@@ -152,7 +152,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
       'revision === situation.revision && situation.fallbackBackoff.failures === 0 ? situation.backoff',
     rule: 'heal',
     series: 'account',
-    seed: 8,
+    story: 'deleted-resource-and-a-full-quota',
   },
   {
     name: 'hold every pool for the refusal of one',
@@ -161,7 +161,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: '',
     rule: 'heal',
     series: 'account',
-    seed: 16,
+    story: 'one-type-refuses-the-image',
   },
   {
     name: 'count a full quota as a refused config',
@@ -170,7 +170,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: "why: 'refused'",
     rule: 'heal',
     series: 'account',
-    seed: 8,
+    story: 'deleted-resource-and-a-full-quota',
   },
   {
     name: 'give up an old member that cannot be replaced',
@@ -179,7 +179,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: '',
     rule: 'heal',
     series: 'account',
-    seed: 5,
+    story: 'old-members-outlive-a-deleted-resource',
   },
   {
     name: 'let a rollout rely on an old dry run',
@@ -188,7 +188,7 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'Number.POSITIVE_INFINITY;',
     rule: 'heal',
     series: 'account',
-    seed: 40,
+    story: 'resource-deleted-after-the-dry-run',
   },
   {
     name: 'grow from a revision that the committer may not use',
@@ -197,6 +197,6 @@ export const OUTCOME_MUTANTS: readonly Mutant[] = [
     replace: 'rest',
     rule: 'heal',
     series: 'account',
-    seed: 15,
+    story: 'team-scales-a-revision-that-it-may-not-use',
   },
 ];

@@ -9,7 +9,7 @@ export const PREMISE_MUTANTS: readonly Mutant[] = [
     replace: 'if (RollsBack) return commitSpec(runtime, { ...params, Confirm: true }); if (RollsBack) return',
     rule: 'undo',
     series: 'account',
-    seed: 2,
+    story: 'stack-updates-are-rolled-back',
   },
   {
     name: 'undo an earlier update in a stack rollback',
@@ -18,7 +18,7 @@ export const PREMISE_MUTANTS: readonly Mutant[] = [
     replace: 'return updates.slice(0, target + 1);',
     rule: 'undo',
     series: 'account',
-    seed: 2,
+    story: 'stack-updates-are-rolled-back',
   },
   {
     name: 'take a refused deregistration for a finished drain',
@@ -27,6 +27,6 @@ export const PREMISE_MUTANTS: readonly Mutant[] = [
     replace: 'else if (now < 0) {',
     rule: 'traffic',
     series: 'account',
-    seed: 3,
+    story: 'refused-deregistration',
   },
 ];

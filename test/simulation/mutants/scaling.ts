@@ -8,7 +8,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     find: '?? Number.POSITIVE_INFINITY) / source.perInstance;',
     replace: '?? 0) / source.perInstance;',
     rule: 'unread',
-    seed: 35,
+    story: 'unreadable-queue',
   },
   {
     name: 'follow a load beyond the limits',
@@ -23,7 +23,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
       },
     ],
     rule: 'limits',
-    seed: 5,
+    story: 'jumping-load-and-unanswered-hooks',
   },
   {
     name: 'reset the size at each commit',
@@ -31,7 +31,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     find: 'return followAll(group.scaled, {',
     replace: 'return followAll(group.status.revision === group.revision ? group.scaled : undefined, {',
     rule: 'reset',
-    seed: 53,
+    story: 'commit-to-a-group-that-follows-a-queue',
   },
   {
     name: 'mistake a surge for load',
@@ -40,7 +40,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     replace:
       'return followAll(group.scaled && { ...group.scaled, size: Math.max(group.scaled.size, observed.members.filter((it) => it.state === "running").length) }, {',
     rule: 'growth',
-    seed: 11,
+    story: 'rollout-and-scale-in-under-a-queue',
   },
   {
     name: 'scale in for a load that was low once',
@@ -48,7 +48,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     find: 'const due = dueOf(lesser, scaleInAfterSeconds).find(({ at }) => at <= now)?.enough;',
     replace: 'const due = lesser.below;',
     rule: 'reset',
-    seed: 5,
+    story: 'jumping-load-and-unanswered-hooks',
   },
   {
     name: 'compute the budget from the initial size',
@@ -56,7 +56,7 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     find: 'budget: budgetOf(spec, declaredSize(allocation)),',
     replace: 'budget: budgetOf(spec, spec.scaling ? group.declared : declaredSize(allocation)),',
     rule: 'budget',
-    seed: 161,
+    story: 'resized-group-and-waiting-warm-members',
   },
   {
     name: 'scale in without steps',
@@ -64,6 +64,6 @@ export const SCALING_MUTANTS: readonly Mutant[] = [
     find: 'if (spec.scaling === undefined) return',
     replace: 'if (spec) return',
     rule: 'step',
-    seed: 11,
+    story: 'rollout-and-scale-in-under-a-queue',
   },
 ];

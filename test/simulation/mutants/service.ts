@@ -8,7 +8,7 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     replace: 'if (!pastGrace || !coversFailed ||',
     rule: 'service',
     series: 'healing',
-    seed: 42,
+    story: 'software-dies-during-the-grace',
   },
   {
     name: 'try no new instance under an open breaker',
@@ -17,7 +17,7 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     replace: 'if (breaker.holding || !coversFailed ||',
     rule: 'service',
     series: 'healing',
-    seed: 51,
+    story: 'impaired-members-open-the-breaker',
   },
   {
     name: 'launch nothing after a healthy probe',
@@ -27,7 +27,7 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
       '  if (!isProbing(situation, revision)) {\n    if (breaker.holding) return { most: 0, blocker: breakerPace(situation) };',
     rule: 'service',
     series: 'healing',
-    seed: 51,
+    story: 'impaired-members-open-the-breaker',
   },
   {
     name: 'launch no stand-in for an outdated member',
@@ -36,7 +36,7 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     replace: 'if (entry.outdated || !coversFailed ||',
     rule: 'service',
     series: 'healing',
-    seed: 1,
+    story: 'outdated-members-fail',
   },
   {
     name: 'waive a check that an outdated member has passed',
@@ -45,6 +45,6 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     replace: 'return member.outdated ||',
     rule: 'service',
     series: 'healing',
-    seed: 35,
+    story: 'software-dies-on-outdated-members',
   },
 ];

@@ -7,6 +7,6 @@ export const SILENT_MUTANTS: readonly Mutant[] = [
     find: '  const size = sizeOf(situation);',
     replace: '  if (usual > 0) return { least: 0 };\n  const size = sizeOf(situation);',
     rule: 'silent',
-    seed: 87,
+    story: 'user-names-several-silent-members',
   },
 ];

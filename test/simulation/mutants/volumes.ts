@@ -8,7 +8,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     find: 'disks.zone === undefined ? fitting :',
     replace: 'disks.zone !== "" ? fitting :',
     rule: 'zone',
-    seed: 13,
+    story: 'volumes-are-lost-or-fail-to-be-created',
   },
   {
     name: 'create a volume although one is on record',
@@ -17,7 +17,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     replace:
       'const record = (group.volumes ?? []).find((one) => one.slot === slot && one.name === name && observed.volumes?.some(({ id }) => id === one.id));',
     rule: 'kept',
-    seed: 13,
+    story: 'volumes-are-lost-or-fail-to-be-created',
   },
   {
     name: 'call a volume new for ever',
@@ -25,7 +25,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     find: 'if (!group.volumes.some(isMounted)) return;',
     replace: 'return;',
     rule: 'format',
-    seed: 23,
+    story: 'volume-reads-as-zeros',
   },
   {
     name: 'forget the other volumes when one is created',
@@ -33,7 +33,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     find: 'volumes: [...(state.group.volumes ?? []), record],',
     replace: 'volumes: [record],',
     rule: 'kept',
-    seed: 3,
+    story: 'lost-answers-and-crashes-while-pets-shut-down-slowly',
   },
   {
     name: 'count a member that returns with its disk as dead',
@@ -41,7 +41,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     find: '(member) => !isReturning(places, member) ||',
     replace: '(member) => true || isReturning(places, member) ||',
     rule: 'listed',
-    seed: 17,
+    story: 'cluster-members-return-with-their-disks',
   },
   {
     name: 'let members leave their cluster though their disks come back',
@@ -49,7 +49,7 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     find: 'const returning = isComingBack(state, record)',
     replace: 'const returning = isComingBack(state, record) && record.id === undefined',
     rule: 'listed',
-    seed: 17,
+    story: 'cluster-members-return-with-their-disks',
   },
   {
     name: 'stop or remove a member by a command that arrives late',
@@ -57,6 +57,6 @@ export const VOLUME_MUTANTS: readonly Mutant[] = [
     find: 'expires(command.document) ? sendWithDeadline : send',
     replace: 'send',
     rule: 'late',
-    seed: 332,
+    story: 'node-command-arrives-late',
   },
 ];

@@ -7,7 +7,7 @@ export const WARM_MUTANTS: readonly Mutant[] = [
     find: '? member.configHash',
     replace: '|| member.id ? true || member.configHash',
     rule: 'warm',
-    seed: 70,
+    story: 'config-changes-with-warm-members',
   },
   {
     name: 'count a warm member that has waited long as failed',
@@ -15,6 +15,6 @@ export const WARM_MUTANTS: readonly Mutant[] = [
     find: "if (warm !== 'preparing') return undefined;",
     replace: "if (warm !== 'preparing' && now.instant - member.launchedAt < 600_000) return undefined;",
     rule: 'cause',
-    seed: 161,
+    story: 'resized-group-and-waiting-warm-members',
   },
 ];

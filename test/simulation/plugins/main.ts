@@ -4,6 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { compileMutants } from '../mutants/mutated.js';
+import { PLUGIN_STORIES } from '../runner/stored-stories.js';
 import { PLUGIN_MUTANTS, type PluginMutant } from './mutants.js';
 import type { runStory } from './run-story.js';
 import { pluginStoryOf } from './story.js';
@@ -50,11 +51,14 @@ const playStories = async (chosen: readonly number[]): Promise<number> => {
 
 const isNoticed = async (mutant: PluginMutant): Promise<boolean> => {
   const run = load(mutant);
-  for (const seed of [mutant.seed, ...seeds(1, values.search ? 400 : 0)]) {
-    const found = (await run(pluginStoryOf(seed))).violations.find(({ rule }) => rule === mutant.rule);
+  for (const seed of [undefined, ...seeds(1, values.search ? 400 : 0)]) {
+    const story = seed === undefined ? PLUGIN_STORIES.read(mutant.story) : pluginStoryOf(seed);
+    const found = (await run(story)).violations.find(({ rule }) => rule === mutant.rule);
     if (found === undefined) continue;
-    say(`noticed: ${mutant.name}; ${seed === mutant.seed ? 'seed' : 'STORE SEED'} ${seed}: ${found.message}`);
-    return seed === mutant.seed;
+    say(
+      `noticed: ${mutant.name}; ${seed === undefined ? mutant.story : `STORE SEED ${seed}`}: ${found.message}`,
+    );
+    return seed === undefined;
   }
   say(`NOT NOTICED: ${mutant.name}; --search looks for another seed`);
   return false;

@@ -5,8 +5,8 @@ export interface PluginMutant extends Edit {
   readonly name: string;
   readonly also?: readonly Edit[];
   readonly rule: PluginRule;
-  /** A story in which the rule notices it. */
-  readonly seed: number;
+  /** The file in `./stories` in which the rule notices it. */
+  readonly story: string;
 }
 
 const LAUNCH = 'lib/app/pass/orders/plugin-launch.ts';
@@ -21,7 +21,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'if (sent !== undefined && !resends)',
     replace: 'if (sent !== undefined && now > sent.failsAt)',
     rule: 'once',
-    seed: 36,
+    story: 'unanswered-provision-without-a-token',
   },
   {
     name: 'close an unanswered order with its invocation',
@@ -29,7 +29,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: ' + capabilities.provisionSeconds * 1000 + OLDEST_READ_MS',
     replace: '',
     rule: 'doubt',
-    seed: 36,
+    story: 'unanswered-provision-without-a-token',
   },
   {
     name: 'believe one list after an error of Provision',
@@ -37,7 +37,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'now() + ABSENT_TO_GONE_MS',
     replace: 'now()',
     rule: 'doubt',
-    seed: 17,
+    story: 'provision-creates-and-fails',
   },
   {
     name: 'take an error for an empty list',
@@ -45,7 +45,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'if (!isNoAnswer(error)) throw error;',
     replace: 'return { Descriptions: null, Scope: records[0]?.provider?.scope };',
     rule: 'unread',
-    seed: 10,
+    story: 'list-fails',
   },
   {
     name: 'believe a list of another scope',
@@ -53,7 +53,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'if (other === undefined) return;',
     replace: 'return;',
     rule: 'unread',
-    seed: 18,
+    story: 'list-of-another-scope-and-a-reused-id',
   },
   {
     name: 'fail the sweep with a plugin',
@@ -62,7 +62,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     replace: `  if (groups.some(({ status }) => status.unobserved)) return { groups: 0, woken: 0 };
   const swept = groups.filter(`,
     rule: 'isolated',
-    seed: 70,
+    story: 'plugin-fails-during-a-sweep',
   },
   {
     name: 'need no witness of an absence',
@@ -70,7 +70,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'fleet.some(isOrdered)',
     replace: 'true',
     rule: 'absence',
-    seed: 7,
+    story: 'pets-are-missing-from-lists',
   },
   {
     name: 'prefer a witness to the proof of Ends',
@@ -78,7 +78,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: '(!ends && (',
     replace: '((',
     rule: 'absence',
-    seed: 32,
+    story: 'hidden-pet-on-a-plugin-with-ends',
   },
   {
     name: 'launch beside an instance that was never listed',
@@ -86,7 +86,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'if (ids.length === 0) return undefined;',
     replace: 'return undefined;',
     rule: 'blind',
-    seed: 31,
+    story: 'new-pet-is-never-listed',
   },
   {
     name: 'destroy by an ID that is no longer listed',
@@ -94,7 +94,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'record.id === id && record.unlisted',
     replace: 'record.id === id',
     rule: 'stranger',
-    seed: 18,
+    story: 'list-of-another-scope-and-a-reused-id',
   },
   {
     name: 'destroy while the launch order is open',
@@ -103,7 +103,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     replace: '',
     also: [{ file: LAUNCH, find: 'state.records.some(({ token }) => token === order.id)', replace: 'false' }],
     rule: 'launching',
-    seed: 53,
+    story: 'removal-while-a-launch-is-open',
   },
   {
     name: 'leave an instance that is listed again',
@@ -111,7 +111,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'ids.length > 0 &&',
     replace: 'false &&',
     rule: 'returned',
-    seed: 2,
+    story: 'destroyed-instance-returns',
   },
   {
     name: 'launch beside a duplicate',
@@ -119,7 +119,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: 'whyDuplicatesBlock(observed) ??',
     replace: '',
     rule: 'twin',
-    seed: 19,
+    story: 'provision-creates-twins',
   },
   {
     name: 'make a duplicate a member',
@@ -127,7 +127,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: '!isOrdered(one) ||',
     replace: '',
     rule: 'twin',
-    seed: 19,
+    story: 'provision-creates-twins',
   },
   {
     name: 'take an accepted Destroy for an end',
@@ -135,6 +135,6 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     find: "if (member.state === 'shutting-down') return 'ending';",
     replace: "if (member.state === 'shutting-down' || ordered) return 'ending';",
     rule: 'ceiling',
-    seed: 71,
+    story: 'destroy-has-no-effect',
   },
 ];

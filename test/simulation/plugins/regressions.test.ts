@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { PLUGIN_STORIES } from '../runner/stored-stories.js';
 import { runStory } from './run-story.js';
-import { pluginStoryOf } from './story.js';
 
 it("never destroys another user's instance that gets a member's ID during its drain", async () => {
   const { violations, lines } = await runStory({
@@ -20,7 +20,7 @@ it("never destroys another user's instance that gets a member's ID during its dr
 });
 
 it("never destroys another user's instance that gets the ID of a member which only one list has shown", async () => {
-  const { violations, lines } = await runStory(pluginStoryOf(20_200_006));
+  const { violations, lines } = await runStory(PLUGIN_STORIES.read('id-reused-after-one-listing'));
   expect(violations).toEqual([]);
   expect(lines.join('\n')).toContain('instance.launched i-xff9fa6c898b335a6');
   // That member was vm-003.
@@ -28,7 +28,7 @@ it("never destroys another user's instance that gets the ID of a member which on
 });
 
 it('accepts that a named member is destroyed by its ID when the only pass that listed it has crashed', async () => {
-  const { violations, lines } = await runStory(pluginStoryOf(43_030_122));
+  const { violations, lines } = await runStory(PLUGIN_STORIES.read('only-pass-that-listed-a-member-crashes'));
   expect(violations).toEqual([]);
   expect(lines.join('\n')).toContain('Instance.Destroy vm-008');
 });
