@@ -27,9 +27,6 @@ export const parseAmount = (value: number | string): Amount =>
     ? { kind: 'count', count: value }
     : { kind: 'percent', percent: Number(value.slice(0, -1)) };
 
-export const isZero = (amount: Amount): boolean =>
-  (amount.kind === 'count' ? amount.count : amount.percent) === 0;
-
 export const percentSchema = z
   .string({ error: 'must be a share such as "20%"' })
   .regex(PERCENT, { error: 'must be a share such as "20%"' })

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { NO_SAMPLE } from '../../core/scaling/cpu-load.js';
 import type { TrackedLoad } from '../../core/scaling/load-source.js';
 import { scaleInLimit } from '../../core/scaling/scale-in-step.js';
-import { resolveAmount } from '../../core/spec/amount.js';
+import { isZero, resolveAmount } from '../../core/spec/amount.js';
 import {
   type Allocation,
   followsLoad,
@@ -15,7 +15,7 @@ import type { Path } from '../../core/text/issue-path.js';
 import { type Mistake, quoted } from '../../core/text/schema-issues.js';
 import { DEFAULTS } from '../default-values.js';
 import { targetGroupSchema } from '../ec2/ec2-instance.js';
-import { amountSchema, durationSeconds, isZero, lastingSchema, parseAmount } from '../values.js';
+import { amountSchema, durationSeconds, lastingSchema, parseAmount } from '../values.js';
 import { sizeSchema } from './allocation.js';
 import type { KeyRules } from './key-rules.js';
 import type { UpdatingProperties } from './updating.js';
@@ -148,7 +148,8 @@ const scaleIn = z.strictObject({
   Most: amountSchema
     .meta({
       description: 'Scale-in step: the most instances that are terminated at once',
-      absent: '`MaxUnavailable`, which is also the upper bound; with `Short` and neither key, 25% a minute',
+      absent:
+        '`MaxUnavailable`, which is also the upper bound unless it is 0; with `Short` and neither key, 25% a minute',
       examples: [1],
     })
     .optional(),
@@ -455,10 +456,12 @@ const scaleInWarnings = (spec: Omit<GroupSpec, 'configHash'>): readonly string[]
   if (max - min < 2 || scaleInLimit(spec, max) > 1 || (short !== undefined && short.limit === undefined))
     return [];
   const { most, ...withoutMost } = scaleIn;
+  const launchesFirst = isZero(spec.updating.maxUnavailable);
   const isByBudget =
+    !launchesFirst &&
     short?.limit !== 'Most' &&
     scaleInLimit({ ...spec, scaling: { ...scaling, scaleIn: withoutMost } }, max) === 1;
-  const isByMost = most !== undefined && resolveAmount(most, max, 'down') <= 1;
+  const isByMost = most === undefined ? launchesFirst : resolveAmount(most, max, 'down') <= 1;
   const larger = max < 8 ? '2' : '"25%"';
   return [
     ...(isByBudget ? ['Updating.MaxUnavailable'] : []),

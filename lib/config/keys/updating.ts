@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { isZero } from '../../core/spec/amount.js';
 import type { Allocation, Updating } from '../../core/spec/group-spec.js';
 import type { Path } from '../../core/text/issue-path.js';
 import { type Mistake, quoted } from '../../core/text/schema-issues.js';
@@ -7,7 +8,6 @@ import {
   amountSchema,
   durationSchema,
   durationSeconds,
-  isZero,
   lastingSchema,
   parseAmount,
   percentSchema,

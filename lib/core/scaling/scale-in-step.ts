@@ -1,4 +1,4 @@
-import { budgetOf, resolveAmount } from '../spec/amount.js';
+import { budgetOf, isZero, resolveAmount } from '../spec/amount.js';
 import type { Amount, GroupSpec } from '../spec/group-spec.js';
 
 const QUARTER: Amount = { kind: 'percent', percent: 25 };
@@ -9,14 +9,16 @@ export const afterQuarter = (size: number): number =>
 
 /**
  * How many of `size` instances a group with `Scaling` may terminate at once: `ScaleIn.Most`, within `MaxUnavailable`. With `Short`,
- * `MaxUnavailable` applies only if the document sets it, and a quarter applies if it sets neither.
+ * `MaxUnavailable` applies only if the document sets it, and a quarter applies if it sets neither. A `MaxUnavailable` that is written
+ * as zero asks rollouts to launch first, so it does not limit `Most`. A percentage that only rounds to zero does.
  */
 export const scaleInLimit = (
   spec: Pick<GroupSpec, 'allocation' | 'updating' | 'repair' | 'scaling'>,
   size: number,
 ): number => {
   const { short, scaleIn } = spec.scaling ?? {};
-  const hasBudget = short === undefined || short.limit === 'MaxUnavailable';
+  const isByMost = scaleIn?.most !== undefined && isZero(spec.updating.maxUnavailable);
+  const hasBudget = !isByMost && (short === undefined || short.limit === 'MaxUnavailable');
   const most = scaleIn?.most ?? (hasBudget ? undefined : QUARTER);
   const budget = hasBudget ? budgetOf(spec, size).maxUnavailable : Number.POSITIVE_INFINITY;
   return Math.max(1, most === undefined ? budget : Math.min(budget, resolveAmount(most, size, 'down')));

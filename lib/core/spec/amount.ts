@@ -9,6 +9,9 @@ export const resolveAmount = (amount: Amount, size: number, round: 'down' | 'up'
   return round === 'down' ? Math.floor(share) : Math.ceil(share);
 };
 
+export const isZero = (amount: Amount): boolean =>
+  (amount.kind === 'count' ? amount.count : amount.percent) === 0;
+
 /** A group's disruption budget, in instances. */
 export interface Budget {
   /** Healthy instances that voluntary disruption must leave. */

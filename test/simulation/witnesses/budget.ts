@@ -144,6 +144,8 @@ export const highestCeiling = (properties: Json): number => {
 /** The number of surplus instances that may be terminated at once. */
 export const largestStep = (properties: Json, there: number): number => {
   const { Updating, Scaling } = Object(properties);
+  if ([0, '0%'].includes(Updating?.MaxUnavailable))
+    return Math.max(1, share(Scaling?.ScaleIn?.Most, there, 1, Math.floor));
   const budget = share(Updating?.MaxUnavailable ?? (Scaling?.Short && '25%'), there, 1, Math.floor);
   return Math.max(1, Math.min(budget, share(Scaling?.ScaleIn?.Most, there, budget, Math.floor)));
 };
