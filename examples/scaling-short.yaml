@@ -12,10 +12,13 @@ groups:
           TargetGroupARNs:
             - arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/gallery/73e2d6bc24d8a067
       Flavor: { Plugin: vanilla }
+      # The group has no headroom, so a rollout launches before it terminates.
+      Updating: { MaxUnavailable: 0, MaxSurge: 50% }
       Scaling:
         Min: 2
         Max: 40
         Short: 1%
+        ScaleIn: { Most: 25% }
         Track:
           - TargetGroup: arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/gallery/73e2d6bc24d8a067
             RequestsPerMinute: 3000

@@ -436,7 +436,19 @@ const trackMistakes = (track: readonly TrackProperties[]): readonly Mistake[] =>
 export const scalingWarnings = (spec: Omit<GroupSpec, 'configHash'>): readonly string[] => [
   ...statisticWarnings(spec),
   ...scaleInWarnings(spec),
+  ...headroomWarnings(spec),
 ];
+
+/** `Short` sizes a group without spare capacity for a rollout that terminates first. */
+const headroomWarnings = ({
+  scaling,
+  updating,
+}: Pick<GroupSpec, 'scaling' | 'updating'>): readonly string[] =>
+  scaling?.short === undefined || isZero(updating.maxUnavailable)
+    ? []
+    : [
+        'Updating.MaxUnavailable: is above 0, and Scaling.Short leaves no headroom, so a rollout can drop requests; write 0, with Updating.MaxSurge "50%" and Scaling.ScaleIn.Most "25%"',
+      ];
 
 /** Only a sum or a count adds up what several instances report. SQS reports the total of a queue in each sample. */
 const statisticWarnings = ({ scaling }: Pick<GroupSpec, 'scaling'>): readonly string[] =>
@@ -457,9 +469,10 @@ const scaleInWarnings = (spec: Omit<GroupSpec, 'configHash'>): readonly string[]
     return [];
   const { most, ...withoutMost } = scaleIn;
   const launchesFirst = isZero(spec.updating.maxUnavailable);
+  // With `Short`, a larger `MaxUnavailable` would contradict `headroomWarnings`.
   const isByBudget =
     !launchesFirst &&
-    short?.limit !== 'Most' &&
+    short === undefined &&
     scaleInLimit({ ...spec, scaling: { ...scaling, scaleIn: withoutMost } }, max) === 1;
   const isByMost = most === undefined ? launchesFirst : resolveAmount(most, max, 'down') <= 1;
   const larger = max < 8 ? '2' : '"25%"';

@@ -182,7 +182,7 @@ describe('Scaling.Short', () => {
     [{ Short: '1%' }, {}, 5, []],
     [{ Short: '1%', ScaleIn: { Most: '50%' } }, {}, 10, []],
     [{ Short: '1%', ScaleIn: { Most: 1 } }, {}, 1, ['Scaling.ScaleIn.Most']],
-    [{ Short: '1%', ScaleIn: { Most: 4 } }, { MaxUnavailable: 1 }, 1, ['Updating.MaxUnavailable']],
+    [{ Short: '1%', ScaleIn: { Most: 4 } }, { MaxUnavailable: 1 }, 1, []],
   ])('with %j and %j terminates %i of 20 at once, and warns of %j', (scaling, Updating, step, keys) => {
     const parsed = parseGroup(
       'web',
@@ -191,12 +191,26 @@ describe('Scaling.Short', () => {
     );
     if (!parsed.ok) throw new Error(JSON.stringify(parsed.issues));
     expect(scaleInLimit(parsed.spec, 20)).toBe(step);
-    expect(parsed.warnings.filter((warning) => !warning.startsWith('Flavor'))).toEqual(
+    expect(parsed.warnings.filter((warning) => warning.includes('scales in'))).toEqual(
       keys.map(
         (key) =>
           `${key}: the group scales in only one instance at a time; to follow a falling load sooner, write "25%"`,
       ),
     );
+  });
+
+  it.each<[JsonObject, JsonObject, boolean]>([
+    [{ Short: '1%' }, {}, true],
+    [{ Short: '1%' }, { MaxUnavailable: 1 }, true],
+    [{ Short: '1%' }, { MaxUnavailable: '25%', MaxSurge: '25%' }, true],
+    [{ Short: '1%' }, { MaxUnavailable: 0, MaxSurge: '50%' }, false],
+    [{ Short: '1%' }, { MaxUnavailable: '0%', MaxSurge: 1 }, false],
+    [{}, { MaxUnavailable: '25%' }, false],
+  ])('with %j and %j warns that a rollout can drop requests: %s', (scaling, Updating, warns) => {
+    const properties = withScaling({ Min: 1, Max: 20, Track, ...scaling }, { Updating });
+    const parsed = parseGroup('web', properties, flavorRegistry());
+    if (!parsed.ok) throw new Error(JSON.stringify(parsed.issues));
+    expect(/drop requests; write 0, with .*MaxSurge.*ScaleIn.Most/.test(parsed.warnings.join())).toBe(warns);
   });
 });
 
