@@ -127,7 +127,8 @@ describe('vanilla', () => {
   ])('reports instance status %s and system status %s as %s', (instance, system, health, reason) => {
     const id = instanceId('i-1');
     const answer = { kind: 'status-checks', checks: new Map([[id, { instance, system }]]) } as const;
-    expect(vanilla.judge({}, WEB, [{ id }], answer).get(id)).toEqual({ health, reason });
+    const initializing = reason === 'instance status check is initializing' || undefined;
+    expect(vanilla.judge({}, WEB, [{ id }], answer).get(id)).toEqual({ health, reason, initializing });
   });
 
   const id = instanceId('i-1');

@@ -73,7 +73,11 @@ export const checkHealth = async (runtime: Runtime, check: HealthCheck): Promise
       return { ...record, checks };
     }),
   );
-  const patience = { ...revision.pins.capabilities, graceSeconds: updating.healthTimeoutSeconds };
+  const patience = {
+    ...revision.pins.capabilities,
+    graceSeconds: updating.healthTimeoutSeconds,
+    proving: true,
+  };
   const isDue = next.some(
     (record) =>
       (record.checks !== undefined && isProved(record.checks, updating)) ||

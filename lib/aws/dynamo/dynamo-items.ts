@@ -104,6 +104,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   absentSince: undefined,
   goneAt: undefined,
   unanswered: undefined,
+  initializing: undefined,
   unreached: undefined,
   unasked: undefined,
   passedChecks: undefined,

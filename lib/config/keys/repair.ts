@@ -17,7 +17,8 @@ export const repair = z
       .optional(),
     Grace: durationSchema
       .meta({
-        description: 'How long a new instance has to become healthy',
+        description:
+          "How long a new instance has to become healthy; at least 10m while it waits only for EC2's status checks to initialize",
         default: DEFAULTS.Repair.Grace,
         examples: ['5m'],
       })

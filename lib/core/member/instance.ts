@@ -10,6 +10,7 @@ import type {
 } from '../base/ids.js';
 import type { OldData } from '../cluster/old-data.js';
 import type { DiskFault } from './disk-fault.js';
+import type { Initializing } from './initializing.js';
 import type { ScheduledEvent } from './scheduled-event.js';
 import type { StandInMarks } from './stand-in.js';
 
@@ -129,6 +130,8 @@ export interface HealthReport {
   readonly leader?: true;
   /** The check itself failed and says nothing about the instance. This is never a reason to terminate it. */
   readonly unanswered?: true;
+  /** The instance waits only for EC2's status checks, which are `initializing`. */
+  readonly initializing?: true;
   /** The check ran, but the node was not Online or returned no result. */
   readonly unreached?: true;
   /** The check did not run, because a call was throttled, or was refused or lost. */
@@ -179,6 +182,7 @@ export interface HealthChecks {
   readonly ownCheck?: string;
   /** The time of the last check that was not healthy. */
   readonly notHealthyAt?: Instant;
+  readonly initializing?: Initializing;
   /** The last check ran, and the node gave no answer. */
   readonly unreached?: true;
   /** The last check did not run, because this IAM action has failed. */
@@ -230,6 +234,7 @@ export interface InstanceRecord extends StandInMarks {
   readonly everHealthy: boolean;
   /** The member's health has not been checked yet, or the last check got no answer. */
   readonly unanswered?: true;
+  readonly initializing?: Initializing;
   /** The last check ran, but the node was not Online or returned no result. */
   readonly unreached?: true;
   /** The last check did not run, so the unknown health says nothing about the node or its zone. */

@@ -27,7 +27,7 @@ const asHealth = ({ by, reason }: ReportedUnhealthy): Pick<HealthReport, 'health
 
 /** The report of a member that another source has found unhealthy. A missing answer of its own check no longer matters. */
 export const overruled = (report: HealthReport, reason: string): HealthReport => {
-  const { unanswered: _, unreached: __, unasked: ___, running: ____, ...answer } = report;
+  const { unanswered, unreached, unasked, running, initializing, ...answer } = report;
   return { ...answer, health: 'unhealthy', reason };
 };
 

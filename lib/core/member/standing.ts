@@ -3,6 +3,7 @@ import { instantOf, type Now, reached, untimed } from '../base/plan-clock.js';
 import { graceAfterCopy, openCopy } from './copy.js';
 import { isFullVolume } from './disk-fault.js';
 import { isWaiting, type ServiceHook, serviceHookState, waitedMs } from './hooks.js';
+import { excusedUntil } from './initializing.js';
 import {
   hasFinished,
   type InstanceRecord,
@@ -155,14 +156,26 @@ export const isUnaccounted = ({ provider, absentSince, goneAt }: InstanceRecord,
 
 /** When a new member has to be healthy. For a plugin's instance the grace begins when it is no longer pending. */
 export const bootDeadline = (
-  { launchedAt, provider, provisionedAt }: InstanceRecord,
-  { graceSeconds, provisionSeconds }: Pick<Circumstances, 'graceSeconds' | 'provisionSeconds'>,
+  member: InstanceRecord,
+  {
+    graceSeconds,
+    provisionSeconds,
+    proving,
+  }: Pick<Circumstances, 'graceSeconds' | 'provisionSeconds' | 'proving'>,
 ): Instant => {
+  const { launchedAt, provider, provisionedAt } = member;
   const isPending = provider !== undefined && provisionedAt === undefined;
-  return (
-    (provisionedAt ?? launchedAt) + (isPending ? (provisionSeconds ?? graceSeconds) : graceSeconds) * 1000
-  );
+  const deadline =
+    (provisionedAt ?? launchedAt) + (isPending ? (provisionSeconds ?? graceSeconds) : graceSeconds) * 1000;
+  const initializing = proving ? member.checks?.initializing : member.initializing;
+  return initializing && isUp(member.state)
+    ? Math.max(deadline, excusedUntil(initializing, launchedAt))
+    : deadline;
 };
+
+/** The member is booting, and EC2's status checks have delayed it. */
+export const isInitializing = ({ bucket, member }: Standing & { readonly member: InstanceRecord }): boolean =>
+  bucket === 'booting' && (member.initializing ?? member.checks?.initializing) !== undefined;
 
 /** When a member that was healthy has failed for too long. After a restart it has the grace to boot, however short the timeout is. */
 const failureDeadline = (

@@ -3,6 +3,7 @@ import type { OldData } from '../cluster/old-data.js';
 import { type LaunchOrder, marksOf, type StartOrder } from '../order.js';
 import { copyAfter } from './copy.js';
 import { type DiskFault, isFullVolume } from './disk-fault.js';
+import { initializingAfter } from './initializing.js';
 import {
   type CopyState,
   type Disks,
@@ -112,7 +113,9 @@ type Change = Partial<InstanceRecord>;
 
 /** The outcome of the last check ends with the health that it explains. */
 const withCheckOutcome = (change: Change): Change =>
-  'health' in change ? { unreached: undefined, unasked: undefined, ...change } : change;
+  'health' in change
+    ? { unreached: undefined, unasked: undefined, initializing: undefined, ...change }
+    : change;
 
 const changeBy = (record: InstanceRecord, event: MemberEvent, now: Instant): Change => {
   switch (event.kind) {
@@ -319,6 +322,7 @@ const answered = (record: InstanceRecord, report: HealthReport, draining: boolea
   const answer = {
     healthReason: reason,
     unanswered,
+    initializing: record.everHealthy ? undefined : initializingAfter(record.initializing, report, now),
     unreached: report.unreached,
     unasked: report.unasked,
     passedChecks: withPassed(record, report.waived ? undefined : report.ownCheck),

@@ -163,6 +163,8 @@ export interface Cause {
   readonly agent?: string;
   /** With `never-healthy`: this revision has had a healthy instance, so the fault is probably outside it. */
   readonly hasBooted?: true;
+  /** With `never-healthy`: `Repair.Grace`. */
+  readonly graceSeconds?: number;
   /** The key that enlarges a volume which may be full. Only quorum members report their disks. */
   readonly sizeKey?: string;
   readonly stuckOn?: StuckOn;

@@ -1,4 +1,5 @@
 import type { InstanceId, Instant } from '../base/ids.js';
+import { initializingAfter } from '../member/initializing.js';
 import {
   type HealthChecks,
   type HealthReport,
@@ -20,9 +21,11 @@ export const CHECK_INTERVAL_MS = 10_000;
  */
 export const afterCheck = (
   before: HealthChecks | undefined,
-  { health, reason, unanswered, unreached, ownCheck, failedCall }: HealthReport,
+  report: HealthReport,
   now: Instant,
 ): HealthChecks => {
+  const { health, reason, unanswered, unreached, ownCheck, failedCall } = report;
+  const initializing = initializingAfter(before?.initializing, report, now);
   const isStreak = before !== undefined && before.healthy > 0 && now - before.at <= HEALTH_VALID_MS;
   const streak = isStreak ? before : undefined;
   const { notHealthyAt } = before ?? {};
@@ -33,12 +36,14 @@ export const afterCheck = (
         health,
         reason,
         healthy: 0,
+        ...(initializing && { initializing }),
         ...(unreached && { unreached }),
         ...(failedCall && { failedCall }),
         ...(notHealthyAt === undefined ? {} : { notHealthyAt }),
       }
     );
-  if (health !== 'healthy') return { at: now, health, reason, healthy: 0, notHealthyAt: now };
+  if (health !== 'healthy')
+    return { at: now, health, reason, healthy: 0, notHealthyAt: now, ...(initializing && { initializing }) };
   if (streak !== undefined && now - streak.at < CHECK_INTERVAL_MS) return streak;
   return {
     at: now,

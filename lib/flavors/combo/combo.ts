@@ -190,7 +190,11 @@ const verdict = (reports: readonly HealthReport[], isQuorum: boolean): HealthRep
   const unwell = failed ?? reports.find(({ health }) => health !== 'healthy');
   const output = reports.find((report) => report.output !== undefined)?.output;
   const printed = output === undefined ? {} : { output };
-  if (unwell !== undefined) return leading({ ...unwell, ...printed }, reports);
+  if (unwell !== undefined) {
+    const { initializing, ...unexcused } = unwell;
+    const waitsForEc2 = reports.every((report) => report.health === 'healthy' || report.initializing);
+    return leading({ ...(waitsForEc2 ? unwell : unexcused), ...printed }, reports);
+  }
   const reason = [...new Set(reports.map((report) => report.reason))].join('; ');
   const waived = reports.some((report) => report.waived);
   return leading({ health: 'healthy', reason, ...printed, ...(waived && { waived }) }, reports);

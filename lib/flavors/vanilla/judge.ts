@@ -19,6 +19,8 @@ export const judgeStatus = (checks: StatusChecks | undefined, provider = 'EC2'):
     return {
       health: 'unknown',
       reason: open.map(({ name, status }) => `${name} status check ${WORDS[status]}`).join(', '),
+      ...(provider === 'EC2' &&
+        open.every(({ status }) => status === 'initializing') && { initializing: true }),
     };
   }
   return { health: 'healthy', reason: 'status checks pass' };

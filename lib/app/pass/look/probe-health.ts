@@ -5,6 +5,7 @@ import { type GroupEvent, groupEvent } from '../../../core/group/group-event.js'
 import type { GroupRecord } from '../../../core/group/group-record.js';
 import { unknownEvents } from '../../../core/group/unknown-events.js';
 import { applyHealth, hasNewReason } from '../../../core/member/apply-health.js';
+import { INITIALIZING_SECONDS } from '../../../core/member/initializing.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
 import { withReported } from '../../../core/member/reported.js';
 import { type Unchecked, uncheckedOf } from '../../../core/member/unchecked.js';
@@ -69,9 +70,12 @@ export const probeHealth = async (
       (revision.quorum !== undefined || (revision.targetGroups !== undefined && it.everHealthy)) &&
       hasNewReason(it, records[at]),
   );
+  // A longer grace covers EC2's delay anyway, so it needs no write.
+  const isGraceShort = revision.spec.repair.graceSeconds < INITIALIZING_SECONDS;
+  const delayed = next.filter((it, at) => isGraceShort && it.initializing !== records[at]?.initializing);
   return {
     records: next,
-    changed: [...new Set([...changed, ...explained])],
+    changed: [...new Set([...changed, ...explained, ...delayed])],
     impaired: [
       ...impaired.filter((id) => !unchecked.has(id)),
       ...before.filter((id) => unchecked.has(id)),

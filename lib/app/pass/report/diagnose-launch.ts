@@ -31,9 +31,11 @@ export const launchCause = async (
         ...placement(state, member),
       };
     case 'never-healthy':
-      return hasBooted(state.group, state.revision)
-        ? { ...cause, hasBooted: true, ...sizeKey(state) }
-        : cause;
+      return {
+        ...cause,
+        graceSeconds: state.revision.spec.repair.graceSeconds,
+        ...(hasBooted(state.group, state.revision) && { hasBooted: true, ...sizeKey(state) }),
+      };
     case 'bad-data':
       return { ...cause, ...sizeKey(state) };
     case 'alias-outdated':

@@ -1,7 +1,8 @@
 /** The limits of patience that no single member's grace covers (docs/internals/protocol/replacement.md#the-groups-clock). */
 
 import type { Outage } from '../../group/group-status.js';
-import { hasDoneJob } from '../../member/standing.js';
+import { INITIALIZING_SECONDS } from '../../member/initializing.js';
+import { hasDoneJob, isInitializing } from '../../member/standing.js';
 import { causedBy, type Problem } from '../../problem/problem.js';
 import { isRolling } from '../../rollout.js';
 import { subnetNote } from '../launch/silent-subnets.js';
@@ -22,8 +23,13 @@ export const outageOf = (situation: Situation): Outage | undefined => {
 };
 
 /** The time that one new member may take. */
-export const bootMs = ({ group, spec, revision }: Situation): number =>
-  (Math.max(spec.repair.graceSeconds, isRolling(group.rollout) ? spec.updating.healthTimeoutSeconds : 0) +
+export const bootMs = ({ group, spec, revision, members }: Situation): number =>
+  (Math.max(
+    spec.repair.graceSeconds,
+    isRolling(group.rollout) ? spec.updating.healthTimeoutSeconds : 0,
+    // EC2's delay postpones the report of an outage, but a later launch must not withdraw it.
+    !group.status.outage?.overdue && members.some(isInitializing) ? INITIALIZING_SECONDS : 0,
+  ) +
     (revision.pins.capabilities?.provisionSeconds ?? 0) +
     (spec.hooks?.beforeService?.timeoutSeconds ?? 0)) *
   1000;

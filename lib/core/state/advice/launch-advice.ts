@@ -158,6 +158,8 @@ export const LAUNCH_ADVICE: Advice<LaunchCause> = {
         'this revision has booted before, so check what a boot needs, such as package sources, secrets and other services',
       ),
     it.hasBooted && waitForRetry(it),
+    it.graceSeconds !== undefined &&
+      edit(it, 'Repair.Grace', `raise it if a boot takes longer than ${it.graceSeconds} s`),
     edit(it, it.key ?? INSTANCE, 'correct the image or the network settings'),
     edit(it, 'Flavor.Properties', 'correct the boot script or the health check'),
   ],
