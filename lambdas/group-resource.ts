@@ -3,9 +3,10 @@ import {
   begin,
   GroupResourceError,
   type GroupResourceWorld,
-  groupOf,
+  groupFor,
   idIfDone,
   isOurs,
+  looksInvented,
   notOurs,
   type Progress,
   waitFor,
@@ -18,7 +19,7 @@ import {
   groupApiClient,
   invokeLater,
 } from '../lib/aws/lambda/group-api-caller.js';
-import { isRollingBack, stackStatusClient } from '../lib/aws/stack-status.js';
+import { isRollingBack, stackStatus, stackStatusClient } from '../lib/aws/stack-status.js';
 import {
   customResourceSchema,
   groupResourceProgressSchema,
@@ -37,6 +38,7 @@ export interface GroupResource {
   readonly clock: Clock;
   readonly fetch: Fetch;
   readonly isRollingBack: (stackId: string) => Promise<boolean>;
+  readonly stackStatus?: (stackId: string) => Promise<string | undefined>;
   /** Invokes the function again with the remaining work. */
   readonly goOn: (functionArn: string, event: object) => Promise<void>;
 }
@@ -87,9 +89,11 @@ async function carryOut(
 ): Promise<Outcome> {
   const { clock } = resource;
   const isDelete = event.RequestType === 'Delete';
+  const address = `${event.StackId} ${event.LogicalResourceId}`;
   const properties = groupResourceSchema.safeParse(input.ResourceProperties);
   if (!properties.success) {
-    if (isDelete && !isOurs(idBefore(event))) return { physicalId: idBefore(event) };
+    const physicalId = idBefore(event);
+    if (isDelete && (!isOurs(physicalId) || looksInvented(address, physicalId))) return { physicalId };
     const mistakes = properties.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`);
     throw new GroupResourceError(mistakes.join('; '), idBefore(event));
   }
@@ -105,23 +109,30 @@ async function carryOut(
     },
     clock,
     isRollingBack: () => resource.isRollingBack(event.StackId),
+    stackStatus: async () => resource.stackStatus?.(event.StackId).catch(() => undefined),
   };
+  const old = groupResourceSchema.safeParse(input.OldResourceProperties).data;
   const request = {
     type: event.RequestType,
     requestId: event.RequestId,
-    address: `${event.StackId} ${event.LogicalResourceId}`,
+    address,
     groupId: GroupId,
     properties: Properties,
     wait: Wait,
     onDelete: OnDelete,
     physicalId: event.PhysicalResourceId,
     resource: { now: input.ResourceProperties ?? null, before: input.OldResourceProperties },
+    previous: old && { groupId: old.GroupId, properties: old.Properties, onDelete: old.OnDelete },
   };
   try {
     const progress = given ?? (await begin(world, request, Math.min(until, deadline, startedAt + BEGIN_MS)));
     if ('physicalId' in progress) return progress;
     const physicalId = isDelete ? idBefore(event) : idIfDone(GroupId, progress.idIfFailed);
-    const isDone = await waitFor(world, groupOf(physicalId), progress, { until, startedAt, deadline });
+    const isDone = await waitFor(world, groupFor(request, physicalId), progress, {
+      until,
+      startedAt,
+      deadline,
+    });
     return isDone ? { physicalId } : { ...progress, startedAt };
   } catch (error) {
     await withdraw(world, request, error);
@@ -138,6 +149,7 @@ export const handler = (event: unknown, context: LambdaContext): Promise<void> =
     clock: systemClock,
     fetch: send,
     isRollingBack: (stackId) => isRollingBack(stacks, stackId),
+    stackStatus: (stackId) => stackStatus(stacks, stackId),
     goOn: (functionArn, left) => invokeLater(client, functionArn, left),
   })(event, context);
 };

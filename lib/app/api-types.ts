@@ -61,7 +61,14 @@ interface Stacked {
 
 /** The Delete of a CloudFormation resource. The group stays as it is while another resource declares it, and always with `Keeps`. */
 interface StackDelete {
-  readonly Stack?: { readonly Resource: string; readonly Keeps?: boolean };
+  readonly Stack?: {
+    readonly Resource: string;
+    readonly Keeps?: boolean;
+    /** The ID of a failed request. The resource stays on record if another request has declared it. */
+    readonly Request?: string;
+    /** The resource's Create was cancelled. `Version` is that request's, and `Takeover` its `Resource` if it found the group. */
+    readonly Cancels?: { readonly Version: string; readonly Takeover: string };
+  };
 }
 
 /** One of several files of a commit. Its signatures cover only its own text. */

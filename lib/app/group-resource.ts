@@ -20,6 +20,8 @@ export interface GroupRequest {
   readonly physicalId?: string | undefined;
   /** All properties of the resource in the request, and before an Update. CloudFormation sends an Update only if they differ. */
   readonly resource?: { readonly now: Json; readonly before: Json | undefined };
+  /** What the resource declared before an Update. */
+  readonly previous?: Pick<GroupRequest, 'groupId' | 'properties' | 'onDelete'> | undefined;
 }
 
 /** The state that a started request waits for. It is plain JSON, since another invocation may take over. */
@@ -36,6 +38,8 @@ export interface GroupResourceWorld {
   readonly clock: Clock;
   /** Whether CloudFormation is rolling back the request's stack. */
   readonly isRollingBack: () => Promise<boolean>;
+  /** The stack's `StackStatus`; `undefined` if it cannot be read. */
+  readonly stackStatus?: () => Promise<string | undefined>;
 }
 
 /** A failure, with the physical ID to report: CloudFormation uses that ID in a later Delete. */
@@ -56,8 +60,24 @@ const POLL_MS = 10_000;
 export const notOurs = (id: string): string => `${id}/not-ours`;
 /** A stack's rollback can restore the handler of 0.6.0 before it deletes the new resource. That handler ignores an ID with a slash. */
 const takenOver = (id: string): string => `${id}/taken-over`;
-export const groupOf = (physicalId: string): string => physicalId.split('/')[0] ?? '';
+const groupOf = (physicalId: string): string => physicalId.split('/')[0] ?? '';
 export const isOurs = (physicalId: string): boolean => physicalId !== notOurs(groupOf(physicalId));
+
+/**
+ * The Delete of a cancelled Create has an ID that CloudFormation invents: `STACK-LOGICALID-SUFFIX`, whose parts may be shortened
+ * (README of aws-cdk-lib/custom-resources, "Important cases to handle").
+ */
+export const looksInvented = (address: string, physicalId: string): boolean => {
+  const middle = physicalId.split('-').slice(1, -1).at(-1);
+  return !physicalId.includes('/') && !!middle && address.includes(` ${middle}`);
+};
+
+const isInvented = ({ address, groupId }: GroupRequest, physicalId: string): boolean =>
+  physicalId !== groupId && looksInvented(address, physicalId);
+
+/** The group that a request with this physical ID applies to. */
+export const groupFor = (request: GroupRequest, physicalId: string): string =>
+  isInvented(request, physicalId) ? request.groupId : groupOf(physicalId);
 
 const declares = (physicalId: string, groupId: string): boolean =>
   isOurs(physicalId) && groupOf(physicalId) === groupId;
@@ -75,15 +95,66 @@ export type Begun = Progress | { readonly physicalId: string };
 
 /** Commits, unwatches or destroys the group. @throws {GroupResourceError} */
 export const begin = (world: GroupResourceWorld, request: GroupRequest, until: number): Promise<Begun> =>
-  request.type === 'Delete' ? end(world, request, until) : commit(world, request, until);
+  ({ Create: create, Update: update, Delete: end })[request.type](world, request, until);
 
-const commit = async (world: GroupResourceWorld, request: GroupRequest, until: number): Promise<Begun> => {
+/**
+ * CloudFormation does not wait for a request that it cancels, so its Delete can overtake the commit (aws-cdk issue 26139). The stack's
+ * status changes before that Delete, so a check after the commit leaves no gap.
+ */
+const create = async (world: GroupResourceWorld, request: GroupRequest, until: number): Promise<Begun> => {
+  if (await isCancelled(world)) throw cancelled();
+  const begun = await commit(world, request, false, until);
+  if (!(await isCancelled(world))) return begun;
+  await undoCreation(world, undoOf(request), request.groupId, until);
+  throw cancelled();
+};
+
+const update = async (world: GroupResourceWorld, request: GroupRequest, until: number): Promise<Begun> => {
+  if (await world.isRollingBack()) return rollBack(world, request, until);
+  const begun = await commit(world, request, false, until);
+  if (request.previous === undefined || !(await world.isRollingBack().catch(() => false))) return begun;
+  await rollBack(world, undoOf(request), until);
+  throw cancelled();
+};
+
+/** A cancelled change of the group's ID has created a group whose physical ID CloudFormation never learned, so no Delete follows. */
+const rollBack = async (world: GroupResourceWorld, request: GroupRequest, until: number): Promise<Begun> => {
+  const { groupId, physicalId = groupId, previous } = request;
+  // A protected group stays, and must not keep the stack from rolling back.
+  if (previous !== undefined && previous.groupId !== groupId && declares(physicalId, groupId))
+    await undoCreation(world, undoOf(request), physicalId, until).catch(() => undefined);
+  return commit(world, request, true, until);
+};
+
+const isCancelled = async (world: GroupResourceWorld): Promise<boolean> =>
+  (await world.isRollingBack().catch(() => false)) ||
+  (await world.stackStatus?.())?.startsWith('DELETE_') === true;
+
+const cancelled = () => new HoldfastError('GroupResource', 'CloudFormation has cancelled this request');
+
+/** The request with which the handler itself undoes another. An Update's old and new properties change places. */
+const undoOf = ({ previous, ...request }: GroupRequest): GroupRequest => ({
+  ...request,
+  requestId: `${request.requestId}-undo`,
+  wait: false,
+  ...(previous && {
+    ...previous,
+    previous: { groupId: request.groupId, properties: request.properties, onDelete: request.onDelete },
+    resource: { now: request.resource?.before ?? null, before: request.resource?.now },
+  }),
+});
+
+const commit = async (
+  world: GroupResourceWorld,
+  request: GroupRequest,
+  rollsBack: boolean,
+  until: number,
+): Promise<Begun> => {
   const { groupId, physicalId } = request;
   // The Delete that follows a failure must remove only what this request created.
   const before = physicalId ?? notOurs(groupId);
   let after = before;
   try {
-    const rollsBack = request.type === 'Update' && (await world.isRollingBack());
     const creates = !declares(before, groupId);
     const isNew = creates && (rollsBack || (await deleteUndoesCommit(world, request, until)));
     if (isNew) after = groupId;
@@ -149,7 +220,7 @@ const send = (
     .catch(ifUnsupported(() => call({})));
 };
 
-/** A control plane before 0.7.0 does not know `Resource`, and one before 0.5.0 does not know `Stack`. */
+/** Control planes know `Stack` since 0.5.0, `Resource` since 0.7.0, and `Cancels` and `Request` since 0.8.0. */
 const ifUnsupported =
   <T>(otherwise: () => Promise<T>) =>
   (error: unknown): Promise<T> => {
@@ -182,26 +253,67 @@ const deleteUndoesCommit = async (
 
 /** The Delete succeeds if the group is already gone, never belonged to this resource, or is declared by another. */
 const end = async (world: GroupResourceWorld, request: GroupRequest, until: number): Promise<Begun> => {
-  const { groupId, physicalId = groupId, requestId, onDelete } = request;
+  const { groupId, physicalId = groupId } = request;
   const ID = groupOf(physicalId);
-  const method = onDelete === 'destroy' ? 'Group.Destroy' : 'Group.Unwatch';
-  const call = (more: Pick<Params<typeof method>, 'Stack'>) =>
-    withRetries(world, until, () => world.api.call(method, { ID, RequestId: requestId, ...more }));
+  const call = (more: StackDelete) => remove(world, request, { ID, ...more }, until);
   try {
+    if (isInvented(request, physicalId)) {
+      // In this status a later Create of the same logical ID has succeeded, and the group belongs to that.
+      const isReplaced = (await world.stackStatus?.()) === 'UPDATE_COMPLETE_CLEANUP_IN_PROGRESS';
+      return isReplaced ? { physicalId } : await undoCreation(world, request, physicalId, until);
+    }
     // The function may not read every stack. Without the status, the other resources on record still protect the group.
     if (physicalId !== ID && (await world.isRollingBack().catch(() => false)))
-      return await handBack(world, request, physicalId, until);
+      return await handBack(world, { ...request, groupId: ID }, physicalId, until);
     if (!isOurs(physicalId)) return { physicalId };
     const Stack = { Resource: resourceOf(request, physicalId) };
     const { Kept } = await call({ Stack }).catch(ifUnsupported(() => call({})));
-    return onDelete === 'destroy' && !Kept
-      ? { wanted: 'destroyed', changed: true, idIfFailed: physicalId }
-      : { physicalId };
+    return Kept ? { physicalId } : removed(request, physicalId);
   } catch (error) {
     // The cause of a failed creation, such as a denied call, must not fail its Delete too.
     if (isNamed(error, 'NotFound') || !isOurs(physicalId)) return { physicalId };
     throw new GroupResourceError(messageOf(error), physicalId, { cause: error });
   }
+};
+
+type StackDelete = Pick<Params<'Group.Unwatch'>, 'Stack'>;
+
+/** Applies the resource's removal policy. */
+const remove = (
+  world: GroupResourceWorld,
+  { onDelete, requestId }: GroupRequest,
+  params: StackDelete & { readonly ID: string },
+  until: number,
+): Promise<{ readonly Kept?: boolean }> =>
+  withRetries(world, until, () =>
+    world.api.call(onDelete === 'destroy' ? 'Group.Destroy' : 'Group.Unwatch', {
+      ...params,
+      RequestId: requestId,
+    }),
+  );
+
+const removed = ({ onDelete }: GroupRequest, physicalId: string): Begun =>
+  onDelete === 'destroy' ? { wanted: 'destroyed', changed: true, idIfFailed: physicalId } : { physicalId };
+
+/** Removes the group if the resource's unanswered request has created it, and hands it back if the request has taken it over. */
+const undoCreation = async (
+  world: GroupResourceWorld,
+  request: GroupRequest,
+  physicalId: string,
+  until: number,
+): Promise<Begun> => {
+  const { groupId: ID, resource, properties } = request;
+  const Stack = {
+    Resource: resourceOf(request, ID),
+    Cancels: {
+      Version: versionOf(resource?.now ?? properties),
+      Takeover: resourceOf(request, takenOver(ID)),
+    },
+  };
+  const { Kept } = await remove(world, request, { ID, Stack }, until).catch(
+    ifUnsupported(async () => ({ Kept: true })),
+  );
+  return Kept ? handBack(world, request, physicalId, until) : removed(request, physicalId);
 };
 
 /** Rolls a takeover back. The group stays, without what the takeover committed: that may name a role which the stack deletes next. */
@@ -211,7 +323,7 @@ const handBack = async (
   physicalId: string,
   until: number,
 ): Promise<Begun> => {
-  const ID = groupOf(physicalId);
+  const ID = request.groupId;
   const Resource = resourceOf(request, takenOver(ID));
   const committed = await withRetries(world, until, async () => {
     await world.api.call('Group.Unwatch', { ID, Stack: { Resource, Keeps: true } });
@@ -228,7 +340,7 @@ const handBack = async (
 
 /**
  * Takes the resource of a failed takeover off the record, since no Delete will have its physical ID. If that fails too, the group
- * only stays declared.
+ * only stays declared. A cancelled request may fail during the next deployment, so it withdraws only its own declaration.
  */
 export const withdraw = async (
   { api }: GroupResourceWorld,
@@ -238,7 +350,10 @@ export const withdraw = async (
   const { type, groupId: ID } = request;
   if (type === 'Delete' || !(error instanceof GroupResourceError) || declares(error.physicalId, ID)) return;
   const Stack = { Resource: resourceOf(request, takenOver(ID)), Keeps: true };
-  await api.call('Group.Unwatch', { ID, Stack }).catch(() => undefined);
+  await api
+    .call('Group.Unwatch', { ID, Stack: { ...Stack, Request: request.requestId } })
+    .catch(ifUnsupported(() => api.call('Group.Unwatch', { ID, Stack })))
+    .catch(() => undefined);
 };
 
 /**

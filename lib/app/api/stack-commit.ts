@@ -1,9 +1,9 @@
-import { contentHash } from '../../core/base/content-hash.js';
 import { ConflictError, InvalidInputError, NotSignedError } from '../../core/base/errors.js';
 import { groupId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import type { GroupChange } from '../../core/group/group-change.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
+import { shortHash } from '../../core/revision/applied-document.js';
 import { type Declaration, resourcesOf, withResource } from '../../core/revision/stack-resources.js';
 import {
   hasSameConfig,
@@ -62,8 +62,6 @@ export const commitGroup = async (runtime: Runtime, { Stack, ...params }: Reques
 };
 
 const noop = (ID: string): Committed => ({ ID, Plan: 'Noop', Changed: false, Destroys: 0, Warnings: [] });
-
-const shortHash = (value: Json): string => contentHash(value).slice(0, 16);
 
 /** The handler of an earlier release names no resource. */
 const declarationOf = (

@@ -1,6 +1,7 @@
 import { ConflictError } from '../../core/base/errors.js';
 import type { GroupChange } from '../../core/group/group-change.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
+import { shortHash } from '../../core/revision/applied-document.js';
 import { declaring, resourcesOf, withoutResource } from '../../core/revision/stack-resources.js';
 import type { Params } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
@@ -22,6 +23,7 @@ export const isKeptAfterDelete = async (
     pretend: Pretend,
     read: () => knownGroup(runtime, ID),
     decide: async (record) => {
+      if (!appliesTo(record, Stack)) return { answer: true };
       const { Resource, Keeps = false } = Stack;
       const stackResources = withoutResource(resourcesOf(record), Resource, Keeps);
       const change = { stackResources };
@@ -32,6 +34,25 @@ export const isKeptAfterDelete = async (
       return { answer: false, ...(record.watch !== 'watched' && { change }) };
     },
   });
+
+/**
+ * Whether the record shows the request that is to be undone. A retained resource may have had the same logical ID, so a cancelled Create
+ * has created the group only if it has its version on record, and no takeover.
+ */
+const appliesTo = (
+  { stackResources = [], stackUpdates = [], watch }: GroupRecord,
+  { Resource, Keeps, Request, Cancels }: NonNullable<Request['Stack']>,
+): boolean => {
+  const own = stackResources.find(({ id }) => id === Resource);
+  if (Request !== undefined) return own?.request === shortHash(Request);
+  if (Cancels === undefined) return !Keeps || own !== undefined;
+  return (
+    own !== undefined &&
+    (!own.deleted || watch === 'destroying') &&
+    stackUpdates.some(({ version }) => version === Cancels.Version) &&
+    !stackResources.some(({ id }) => id === Cancels.Takeover)
+  );
+};
 
 /**
  * Records the last resource's Delete, in the write that unwatches or destroys its group.

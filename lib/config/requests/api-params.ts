@@ -37,7 +37,12 @@ const stack = z.strictObject({
   Resource: version.optional(),
   Creates: z.boolean().optional(),
 });
-const stackDelete = z.strictObject({ Resource: version, Keeps: z.boolean().optional() });
+const stackDelete = z.strictObject({
+  Resource: version,
+  Keeps: z.boolean().optional(),
+  Request: requestId,
+  Cancels: z.strictObject({ Version: version, Takeover: version }).optional(),
+});
 /** A request must have either specs or a document. */
 const declares = (given: {
   Spec?: unknown;

@@ -21,7 +21,7 @@ export interface AppliedDocument extends DocumentMark {
 }
 
 /** An open commit stores the marks of a thousand groups in one item. */
-const shortHash = (value: Json | undefined): string => contentHash(value ?? null).slice(0, 16);
+export const shortHash = (value: Json | undefined): string => contentHash(value ?? null).slice(0, 16);
 
 export const markOf = (properties: Json): DocumentMark => ({
   allocation: shortHash(getAt(properties, ['Allocation'])),

@@ -6,9 +6,24 @@ interface Sent {
   readonly spec?: SpecDocument;
   readonly rollsBack?: boolean;
   readonly timeoutSeconds?: number;
+  /** The stack's status, if it does not roll back. */
+  readonly status?: string;
+  /**
+   * CloudFormation stops waiting for this request at this point, and ignores its response. The call returns there, and the handler is
+   * suspended until `goOn`.
+   */
+  readonly cancelled?: 'before it starts' | 'before its commit' | 'in its wait';
 }
 
 let requests = 0;
+
+const signal = () => {
+  let give = () => {};
+  const given = new Promise<void>((resolve) => {
+    give = resolve;
+  });
+  return { give, given };
+};
 
 /** A `Group` resource at `STACK/LOGICAL-ID`. The result sends one request of CloudFormation to the real handler, and returns its response. */
 export const stackResource = (
@@ -21,8 +36,11 @@ export const stackResource = (
   const context = { getRemainingTimeInMillis: () => 3_600_000, invokedFunctionArn: 'self', awsRequestId: '' };
   let response: { Status?: string; Reason?: string; PhysicalResourceId?: string } = {};
   let last: { spec: SpecDocument; properties?: object } = { spec: first };
-  return async (RequestType: 'Create' | 'Update' | 'Delete', sent: Sent = {}) => {
-    const { spec = last.spec, rollsBack = false, timeoutSeconds = 900 } = sent;
+  let stack: Pick<Sent, 'rollsBack' | 'status'> = {};
+  let goOn = async (): Promise<void> => {};
+  const send = async (RequestType: 'Create' | 'Update' | 'Delete', sent: Sent = {}) => {
+    const { spec = last.spec, timeoutSeconds = 900, cancelled } = sent;
+    stack = sent;
     const properties = {
       ServiceToken: StackId,
       GroupId: spec.ID,
@@ -39,26 +57,46 @@ export const stackResource = (
       LogicalResourceId,
       ResponseURL: 'unused',
       RequestId: `stack-${requests}`,
-      ResourceProperties: properties,
+      ResourceProperties:
+        RequestType === 'Delete' && !sent.spec ? (last.properties ?? properties) : properties,
       ...(RequestType !== 'Create' && { PhysicalResourceId: response.PhysicalResourceId }),
       ...(RequestType === 'Update' && { OldResourceProperties: last.properties }),
     };
     last = { spec, properties };
-    await task({
+    const [reached, resumed] = [signal(), signal()];
+    const pass = async (point: Sent['cancelled']) => {
+      if (point !== cancelled) return;
+      reached.give();
+      await resumed.given;
+    };
+    const handle = task({
       api: {
-        call: (_, method, params) =>
-          world.api(method as Method, params as never).catch(({ message, data }: ApiError) => {
+        call: async (_, method, params) => {
+          if (method === 'Group.CommitGroup') await pass('before its commit');
+          return world.api(method as Method, params as never).catch(({ message, data }: ApiError) => {
             throw Object.assign(new Error(message), { name: Object(data).name });
-          }),
+          });
+        },
       },
-      clock: { now: world.now, sleep: (ms) => world.advance(ms / 1000) },
+      clock: { now: world.now, sleep: (ms) => pass('in its wait').then(() => world.advance(ms / 1000)) },
       fetch: async (_, { body }) => {
-        response = JSON.parse(body);
+        if (cancelled === undefined) response = JSON.parse(body);
         return { ok: true, status: 200 };
       },
-      isRollingBack: async () => rollsBack,
+      isRollingBack: async () => stack.rollsBack ?? false,
+      stackStatus: async () => stack.status,
       goOn: () => Promise.reject(new Error('one invocation has time for every wait')),
-    })(event, context);
+    });
+    const handled = pass('before it starts').then(() => handle(event, context));
+    await Promise.race([handled, reached.given]);
+    if (cancelled === undefined) return response;
+    goOn = () => {
+      resumed.give();
+      return handled;
+    };
+    const invented = `${StackId}-${LogicalResourceId}-1K7Q2ZP0XW3MB`;
+    response = { PhysicalResourceId: RequestType === 'Create' ? invented : response.PhysicalResourceId };
     return response;
   };
+  return Object.assign(send, { goOn: () => goOn() });
 };

@@ -1,0 +1,137 @@
+import { describe, expect } from 'vitest';
+import { scenario } from '../support/scenario/scenario.js';
+import { cattle } from '../support/scenario/scenario-specs.js';
+import { stackResource } from '../support/scenario/scenario-stack.js';
+import type { World } from '../support/world.js';
+
+const ALONE = { alone: true, cloud: { pages: 'real' } } as const;
+const POINTS = ['before it starts', 'before its commit', 'in its wait'] as const;
+const WAIT = { Wait: 'true' };
+const BACK = { rollsBack: true };
+const WEB = cattle('web', 1);
+const NEXT = cattle('web', 1, { run: { ImageId: 'ami-0def' } });
+
+const imagesLater = async (world: World, group = 'web') => {
+  await world.advance(300);
+  return world.members(group).map(({ imageId }) => imageId);
+};
+
+for (const cancelled of POINTS)
+  describe(`a request that is cancelled ${cancelled}`, () => {
+    for (const stack of [BACK, { status: 'DELETE_IN_PROGRESS' }])
+      scenario(
+        `leaves no new group, and the next deployment owns its own (${Object.keys(stack)})`,
+        async (world) => {
+          const web = stackResource(world, 'Shop/Web', WEB, WAIT);
+          const { PhysicalResourceId } = await web('Create', { cancelled });
+          await world.advance(20);
+          expect(await web('Delete', stack)).toMatchObject({ Status: 'SUCCESS', PhysicalResourceId });
+          expect(world.members('web')).toEqual([]);
+          await web.goOn();
+          expect(await imagesLater(world)).toEqual([]);
+          expect(await web('Create')).toMatchObject({ Status: 'SUCCESS', PhysicalResourceId: 'web' });
+          await web('Delete');
+          expect(world.members('web')).toEqual([]);
+        },
+        ALONE,
+      );
+
+    scenario(
+      'hands a moved group back',
+      async (world) => {
+        const old = stackResource(world, 'Shop/Web', WEB, WAIT);
+        const moved = stackResource(world, 'Shop/Moved', NEXT, WAIT);
+        await old('Create');
+        await moved('Create', { cancelled });
+        expect(await moved('Delete', BACK)).toMatchObject({ Status: 'SUCCESS' });
+        await moved.goOn();
+        expect(await imagesLater(world)).toEqual(['ami-0abc']);
+        await old('Delete');
+        expect(world.members('web')).toEqual([]);
+      },
+      ALONE,
+    );
+
+    for (const owner of ['a user', 'a retained resource of the same name'])
+      scenario(
+        `keeps the group of ${owner}`,
+        async (world) => {
+          if (owner === 'a user') await world.commit(WEB);
+          else await stackResource(world, 'Shop/Web', WEB, { ...WAIT, OnDelete: 'free' })('Create');
+          await world.settle('web');
+          const web = stackResource(world, 'Shop/Web', WEB, WAIT);
+          await web('Create', { cancelled });
+          await web('Delete', BACK);
+          await web.goOn();
+          await web('Delete', BACK);
+          expect(await imagesLater(world)).toEqual(['ami-0abc']);
+          expect(world.books.all()).toHaveLength(1);
+        },
+        ALONE,
+      );
+
+    for (const spec of [NEXT, cattle('renamed', 1)])
+      scenario(
+        `undoes an Update to group ${spec.ID}`,
+        async (world) => {
+          const web = stackResource(world, 'Shop/Web', WEB, WAIT);
+          await web('Create');
+          await web('Update', { spec, cancelled });
+          expect(await web('Update', { spec: WEB, ...BACK })).toMatchObject({
+            Status: 'SUCCESS',
+            PhysicalResourceId: 'web',
+          });
+          await web.goOn();
+          expect(await imagesLater(world)).toEqual(['ami-0abc']);
+          expect(world.members('renamed')).toEqual([]);
+        },
+        ALONE,
+      );
+  });
+
+describe('a cancelled Create', () => {
+  scenario(
+    'unwatches its group each time, if that is its removal policy',
+    async (world) => {
+      const web = stackResource(world, 'Shop/Web', WEB, { ...WAIT, OnDelete: 'free' });
+      for (const _ of ['first', 'second']) {
+        await web('Create', { cancelled: 'in its wait' });
+        await world.advance(20);
+        await web('Delete', BACK);
+        expect(await web('Delete', BACK)).toMatchObject({ Status: 'SUCCESS' });
+        await web.goOn();
+        expect(await imagesLater(world)).toEqual(['ami-0abc']);
+        expect((await world.view('web')).Watch).toBe('free');
+      }
+    },
+    ALONE,
+  );
+
+  scenario(
+    'keeps the group of a later Create that has succeeded',
+    async (world) => {
+      const first = stackResource(world, 'Shop/Web', WEB, WAIT);
+      await first('Create', { cancelled: 'before it starts' });
+      await stackResource(world, 'Shop/Web', WEB, WAIT)('Create');
+      await first('Delete', { status: 'UPDATE_COMPLETE_CLEANUP_IN_PROGRESS' });
+      expect(await imagesLater(world)).toEqual(['ami-0abc']);
+    },
+    ALONE,
+  );
+
+  scenario(
+    "does not withdraw the next deployment's takeover when its wait times out",
+    async (world) => {
+      const old = stackResource(world, 'Shop/Web', WEB, WAIT);
+      const moved = stackResource(world, 'Shop/Moved', NEXT, WAIT);
+      await old('Create');
+      await moved('Create', { cancelled: 'in its wait', timeoutSeconds: 15 });
+      await moved('Delete', BACK);
+      await stackResource(world, 'Shop/Moved', NEXT)('Create');
+      await moved.goOn();
+      await old('Delete');
+      expect(await imagesLater(world)).toEqual(['ami-0def']);
+    },
+    ALONE,
+  );
+});
