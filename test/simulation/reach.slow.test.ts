@@ -6,7 +6,7 @@ import { runStory as runLeaderStory } from './leader/run-story.js';
 import { runStory } from './runner/run-story.js';
 import { STORIES } from './runner/stored-stories.js';
 
-type Played = Promise<{ readonly lines: readonly string[] }>;
+type Played = Promise<{ readonly lines: readonly string[]; readonly violations?: readonly unknown[] }>;
 
 const cell = (name: string): Played => {
   const found = CELLS.find((it) => nameOf(it) === name);
@@ -28,6 +28,8 @@ const PROOFS: Readonly<Record<(typeof SENT_WHILE_PLAYED)[number], readonly [() =
 
 describe('a story that decides its requests while it runs', () => {
   it.each(Object.entries(PROOFS))('sends %s, which is accepted', async (_, [play, line]) => {
-    expect((await play()).lines).toContainEqual(expect.stringMatching(line));
+    const { lines, violations = [] } = await play();
+    expect(violations).toEqual([]);
+    expect(lines).toContainEqual(expect.stringMatching(line));
   });
 });

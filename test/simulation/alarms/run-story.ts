@@ -2,8 +2,9 @@ import { attentionOf } from '../../../lib/app/views/attention.js';
 import { startWorld, type World } from '../../support/world.js';
 import { unvaried, type Variation, variedIncident } from '../generators/variation.js';
 import { ENTRY_OF } from '../laws/alarms.js';
+import type { Outcome } from '../simulation.js';
 import { documentOf, ID, type Scene, STORIES, type Story, type StoryName } from './stories.js';
-import { type Minute, type Verdict, witnessRecoveries, witnessShortages } from './witnesses.js';
+import { type Minute, witnessRecoveries, witnessShortages } from './witnesses.js';
 
 /** By seed. Below four minutes, the fleet's alarm waits longer than the witness (`divergenceMinutes`). */
 const GRACES = [5, 10, 7, 20];
@@ -78,7 +79,7 @@ const play = async (world: World, story: Story, setting: Setting): Promise<reado
 };
 
 /** Plays an incident under the deployed template's alarms. @throws if it has not reached the rules that it is for. */
-const judge = async (name: StoryName, setting: Setting): Promise<Verdict['violations']> => {
+export const judge = async (name: StoryName, setting: Setting): Promise<Outcome> => {
   const story: Story = STORIES[name];
   const { seed, grace, checksMs } = setting;
   const world = await startWorld({ alone: true, seed, cloud: { timing: { checksMs } } });
@@ -90,7 +91,7 @@ const judge = async (name: StoryName, setting: Setting): Promise<Verdict['violat
   const raised = [...new Set(minutes.flatMap(({ alarms }) => alarms))].join().toLowerCase();
   // Only young losses keep an alarm for an hour, and a story with its own end has none.
   const stale = story.end && minutes.at(10 - FULL_MINUTES)?.alarms[0];
-  return [
+  const violations = [
     ...(stale
       ? [{ rule: 'lingers' as const, message: `${stale} outlasts the recovery by ten minutes` }]
       : []),
@@ -101,15 +102,16 @@ const judge = async (name: StoryName, setting: Setting): Promise<Verdict['violat
       : []),
     ...(raises === false && raised !== '' ? [{ rule: 'needless' as const, message: `${raised} fired` }] : []),
   ];
+  const lines = minutes.map((minute, index) => `minute ${index}: ${JSON.stringify(minute)}`);
+  return { violations, lines: [`${name}: ${JSON.stringify(setting)}`, ...lines] };
 };
 
-export const runStory = (name: StoryName, seed: number): Promise<Verdict['violations']> =>
+export const runStory = (name: StoryName, seed: number): Promise<Outcome> =>
   judge(name, { ...unvaried(seed), grace: GRACES[seed % GRACES.length] ?? 10, checksMs: 90_000 });
 
 /** Plays the incident and the circumstances that the seed chooses. */
-export const runVaried = async (seed: number) => {
+export const runVaried = (seed: number): Promise<Outcome> => {
   const { name, variation, luck } = variedIncident(Object.keys(STORIES) as StoryName[], seed);
   const setting = { ...variation, grace: luck.from(5, 20), checksMs: luck.from(30_000, 150_000) };
-  const [violation] = await judge(name, setting);
-  return { violation, lines: [`${name}: ${JSON.stringify(setting)}`] };
+  return judge(name, setting);
 };

@@ -72,7 +72,11 @@ export const worksFor = async (call: string): Promise<readonly string[] | undefi
 };
 
 /** Plays one call with one fault, and compares it with the same work without the fault. @returns the violations. */
-export const playCell = async (call: string, how: How): Promise<readonly string[]> => {
+export const playCell = async (
+  call: string,
+  how: How,
+  trace?: (line: string) => void,
+): Promise<readonly string[]> => {
   const names = await worksFor(call);
   if (names === undefined) return ['no work makes this call: add one to works.ts'];
   const [name, action = ''] = call.split(' ') as [FunctionName, string];
@@ -84,6 +88,11 @@ export const playCell = async (call: string, how: How): Promise<readonly string[
     operation,
   }));
   const played = await playWorks(names, { call, rules, ...(how === 'late' && { lateMs: LATE_MS }) });
+  for (const id of names)
+    trace?.(
+      `${id}: ${played.refused.get(id) ?? `${played.took.get(id) ?? '-'} s`}; without the fault: ${normal.took.get(id) ?? '-'} s`,
+    );
+  for (const line of [...played.shown, ...played.alarms]) trace?.(line);
   const isTable = action.startsWith('dynamodb:');
   const isNamed = isTable
     ? [...played.alarms].some((it) => it.startsWith(functionAlarmText(STACK, name))) &&

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { forkedPlayer } from './forked-player.js';
+import { forkedPlayer } from '../command/forked-player.js';
 import { type Player, reportOf, runCampaign } from './ledger.js';
 import { MODES } from './modes.js';
 
@@ -31,7 +31,11 @@ describe('a campaign', () => {
     const { results } = await runCampaign(campaign, [play]);
     expect(seeds.toSorted()).toEqual(Array.from({ length: campaign.stories }, (_, index) => 100 + index));
     expect(reportOf(results)).toEqual(
-      expect.arrayContaining(['mixed    2 failed of 2', 'leader   0 failed of 2', 'plugins  0 failed of 2']),
+      expect.arrayContaining([
+        'mixed        2 failed of 2',
+        'leader-data  0 failed of 2',
+        'plugins      0 failed of 2',
+      ]),
     );
   });
 
@@ -61,11 +65,14 @@ describe('a campaign', () => {
     const program = join(folder, 'worker.mjs');
     writeFileSync(
       program,
-      "process.on('message', ({ seed }) => seed === 1 ? process.exit(3) : process.send({}));",
+      "process.on('message', ({ seed }) => seed === 1 ? process.exit(3) : process.send({ violations: [] }));",
     );
     const { play, stop } = forkedPlayer(program);
-    const failures = [await play({ mode: 'plain', seed: 1 }), await play({ mode: 'plain', seed: 2 })];
+    const reports = [await play({ mode: 'plain', seed: 1 }), await play({ mode: 'plain', seed: 2 })];
     stop();
-    expect(failures).toEqual(['its process ended with 3', undefined]);
+    expect(reports.map(({ violations }) => violations[0]?.message)).toEqual([
+      'its process ended with 3',
+      undefined,
+    ]);
   });
 });

@@ -1,5 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, truncateSync } from 'node:fs';
-import { type Choice, commandOf, MODES, type Mode } from './modes.js';
+import { distribute } from '../command/pool.js';
+import { commandOf } from '../command/task.js';
+import { type Choice, MODES } from './modes.js';
 
 /** A finished story: one line of a campaign's file. */
 export interface Result extends Choice {
@@ -13,7 +15,7 @@ export interface Campaign {
   readonly from: number;
   readonly stories: number;
   /** All modes by default. */
-  readonly modes?: readonly Mode[];
+  readonly modes?: readonly string[];
 }
 
 /** Plays a story. Resolves to why it failed, or to `undefined` if it passed. */
@@ -61,18 +63,13 @@ export const runCampaign = async (
   const done = new Set(results.map(commandOf));
   const open = choicesOf(campaign).filter((choice) => !done.has(commandOf(choice)));
   const part = open.slice(0, most);
-  const queue = part.values();
-  await Promise.all(
-    players.map(async (play) => {
-      for (const choice of queue) {
-        const failure = await play(choice);
-        const result = { commit: campaign.commit, ...choice, ...(failure === undefined ? {} : { failure }) };
-        appendFileSync(campaign.file, `${JSON.stringify(result)}\n`);
-        results.push(result);
-        onResult?.(results);
-      }
-    }),
-  );
+  await distribute(players, part, async (choice, play) => {
+    const failure = await play(choice);
+    const result = { commit: campaign.commit, ...choice, ...(failure === undefined ? {} : { failure }) };
+    appendFileSync(campaign.file, `${JSON.stringify(result)}\n`);
+    results.push(result);
+    onResult?.(results);
+  });
   return { results, left: open.length - part.length };
 };
 
@@ -82,7 +79,7 @@ export const failedOf = (results: readonly Result[]): readonly Result[] =>
 /** Each failure with its command, and then the failures over the stories played, by mode. */
 export const reportOf = (results: readonly Result[]): readonly string[] => {
   const row = (name: string, some: readonly Result[]): string =>
-    `${name.padEnd(8)} ${failedOf(some).length} failed of ${some.length}`;
+    `${name.padEnd(12)} ${failedOf(some).length} failed of ${some.length}`;
   const ofMode = Object.fromEntries(MODES.map((mode) => [mode, results.filter((one) => one.mode === mode)]));
   return [
     ...failedOf(results).map((one) => `${one.mode} ${one.seed}: ${one.failure}\n  again: ${commandOf(one)}`),

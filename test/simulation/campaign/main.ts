@@ -1,20 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { availableParallelism } from 'node:os';
-import { Command, InvalidArgumentError, Option } from 'commander';
-import { withBundled } from '../runner/bundled.js';
-import { forkedPlayer } from './forked-player.js';
-import { failedOf, type Result, reportOf, runCampaign } from './ledger.js';
-import { MODES, type Mode } from './modes.js';
+import { Command, Option } from 'commander';
+import { withPool } from '../command/pool.js';
+import { say, wholeNumber, workersOption } from '../command/terminal.js';
+import { failedOf, type Player, type Result, reportOf, runCampaign } from './ledger.js';
+import { MODES } from './modes.js';
 
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const git = (...args: string[]): string => execFileSync('git', args, { encoding: 'utf8' }).trim();
 
-const wholeNumber =
-  (least: number, most: number) =>
-  (text: string): number => {
-    if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
-    throw new InvalidArgumentError(`Give a whole number from ${least} to ${most}.`);
-  };
+/** A story takes seconds, so one that takes this long never ends. */
+const MOST_MINUTES = 10;
 
 const command: Command = new Command('npm run simulate:campaign --')
   .description('Plays stories of all modes at one commit. The same command continues where it stopped.')
@@ -23,12 +17,12 @@ const command: Command = new Command('npm run simulate:campaign --')
   .addOption(new Option('--modes <names...>', 'play only these modes').choices(MODES))
   .option('--file <path>', 'where the finished stories are recorded', 'campaign.jsonl')
   .option('--part <count>', 'stop after this many stories; 0 only reports', wholeNumber(0, 1e6))
-  .option('--workers <count>', 'the number of processes', wholeNumber(1, 256), availableParallelism())
+  .addOption(workersOption())
   .parse();
 const { part, workers, ...chosen } = command.opts<{
   stories: number;
   from: number;
-  modes?: Mode[];
+  modes?: string[];
   file: string;
   part?: number;
   workers: number;
@@ -44,12 +38,15 @@ const onResult = (all: readonly Result[]): void => {
   if (all.length % 100 === 0) say(`${all.length} stories, ${failedOf(all).length} failed`);
 };
 
-const { results, left } = await withBundled('./campaign/worker.ts', (program) => {
-  const players = Array.from({ length: workers }, () => forkedPlayer(program));
-  const plays = players.map(({ play }) => play);
-  return runCampaign({ ...chosen, commit }, plays, { most: part ?? chosen.stories, onResult }).finally(() => {
-    for (const { stop } of players) stop();
-  });
+const { results, left } = await withPool({ workers, mostMinutes: MOST_MINUTES }, (pool) => {
+  const players = pool.map(
+    (play): Player =>
+      async (choice) => {
+        const [first] = (await play(choice)).violations;
+        return first && `${first.rule}: ${first.message}`;
+      },
+  );
+  return runCampaign({ ...chosen, commit }, players, { most: part ?? chosen.stories, onResult });
 }).catch((error: Error) => command.error(`error: ${error.message}`));
 
 for (const line of reportOf(results)) say(line);

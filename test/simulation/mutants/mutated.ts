@@ -1,22 +1,17 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { compileFunction } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
-import { BUNDLING, SIMULATION, withOwnUrl } from '../runner/bundled.js';
-import type { runStory } from '../runner/run-story.js';
+import { BUNDLING, SIMULATION, withOwnUrl } from '../command/bundled.js';
+import type { AnyMutant } from '../simulation.js';
 import type { Edit } from './index.js';
-
-type Mutant = Edit & { readonly also?: readonly Edit[] };
 
 const ROOT = fileURLToPath(new URL('../..', SIMULATION));
 
-const editsOf = (mutant: Mutant): readonly Edit[] => [mutant, ...(mutant.also ?? [])];
+const editsOf = (mutant: AnyMutant): readonly Edit[] => [mutant, ...(mutant.also ?? [])];
 
 /** Why a mutant cannot be applied to the sources as they are; `undefined` when it can. */
-export const whyStale = (mutant: Mutant): string | undefined => {
+export const whyStale = (mutant: AnyMutant): string | undefined => {
   try {
     for (const { file } of editsOf(mutant)) mutatedSource(join(ROOT, file), mutant);
     return undefined;
@@ -25,7 +20,7 @@ export const whyStale = (mutant: Mutant): string | undefined => {
   }
 };
 
-const mutatedSource = (path: string, mutant: Mutant | undefined): string =>
+const mutatedSource = (path: string, mutant: AnyMutant | undefined): string =>
   (mutant === undefined ? [] : editsOf(mutant))
     .filter(({ file }) => join(ROOT, file) === path)
     .reduce(
@@ -37,43 +32,20 @@ const mutatedSource = (path: string, mutant: Mutant | undefined): string =>
       readFileSync(path, 'utf8'),
     );
 
-/**
- * Compiles the simulation once for all of these mutants, without changing a file. The result loads a fresh copy of all modules with
- * one mutant in effect, or with none. The copies share V8's compiled code.
- */
-export const compileMutants = async <Run = typeof runStory>(
-  mutants: readonly Mutant[],
-  entry = './runner/run-story.ts',
-): Promise<(mutant?: Mutant) => Run> => {
+/** Compiles the table of simulations once for all of these mutants, without changing a file. `mutantLoader` runs the result. */
+export const compileMutants = async (mutants: readonly AnyMutant[]): Promise<string> => {
   const { outputFiles } = await build({
     ...BUNDLING,
-    entryPoints: [fileURLToPath(new URL(entry, SIMULATION))],
+    entryPoints: [fileURLToPath(new URL('./simulations.ts', SIMULATION))],
     format: 'cjs',
     write: false,
     plugins: [await variants(mutants)],
   });
-  const load = compileFunction(outputFiles[0]?.text ?? '', ['require', 'module', 'ACTIVE_MUTANT']);
-  const requirePackage = createRequire(import.meta.url);
-  const storages: AsyncLocalStorage<unknown>[] = [];
-  class TrackedStorage extends AsyncLocalStorage<unknown> {
-    constructor() {
-      super();
-      storages.push(this);
-    }
-  }
-  const require = (name: string): unknown =>
-    name === 'node:async_hooks' ? { AsyncLocalStorage: TrackedStorage } : requirePackage(name);
-  return (mutant) => {
-    // Before Node 24, each enabled storage slows down every promise. One that is used again enables itself.
-    for (const storage of storages) storage.disable();
-    const module = { exports: {} as { runStory: Run } };
-    load(require, module, mutant === undefined ? -1 : mutants.indexOf(mutant));
-    return module.exports.runStory;
-  };
+  return outputFiles[0]?.text ?? '';
 };
 
 /** Bundles a file that mutants edit once as it is and once for each of them. Its importers get the exports of the active variant. */
-const variants = async (mutants: readonly Mutant[]): Promise<Plugin> => {
+const variants = async (mutants: readonly AnyMutant[]): Promise<Plugin> => {
   const editors = new Map<string, Set<number>>();
   for (const [index, mutant] of mutants.entries())
     for (const path of editsOf(mutant).map(({ file }) => join(ROOT, file)))
@@ -83,7 +55,9 @@ const variants = async (mutants: readonly Mutant[]): Promise<Plugin> => {
     [
       ...[-1, ...indices].map((index) => `import * as v${index + 1} from 'variant:${index}';`),
       ...(exports.get(path) ?? []).map((name) => {
-        const cases = indices.map((index) => `ACTIVE_MUTANT === ${index} ? v${index + 1}.${name} : `);
+        const cases = indices.map(
+          (index) => `ACTIVE_MUTANT === ${JSON.stringify(mutants[index]?.name)} ? v${index + 1}.${name} : `,
+        );
         return `export const ${name} = ${cases.join('')}v0.${name};`;
       }),
     ].join('\n');

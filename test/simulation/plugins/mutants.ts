@@ -81,7 +81,7 @@ export const PLUGIN_MUTANTS: readonly PluginMutant[] = [
     story: 'hidden-pet-on-a-plugin-with-ends',
   },
   {
-    name: 'launch beside an instance that was never listed',
+    name: 'provision beside an instance that was never listed',
     file: 'lib/core/plan/launch/never-listed.ts',
     find: 'if (ids.length === 0) return undefined;',
     replace: 'return undefined;',
