@@ -35,6 +35,6 @@ groups:
         MaintenanceWindows:
           - { Cron: "0 2 * * MON-FRI", Duration: 3h, TimeZone: Europe/Berlin }
       Repair:
-        Grace: 5m
+        UnhealthyTimeout: 5m
         MaxUnhealthy: 20%
       Alarm: true

@@ -24,4 +24,4 @@ groups:
             Command: systemctl stop nginx
             Timeout: 1m
       Repair:
-        Grace: 2m
+        UnhealthyTimeout: 2m

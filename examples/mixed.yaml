@@ -23,7 +23,7 @@ groups:
             - echo render > /etc/role
       # Spot instances vanish without being asked: launch the next ones first, and let more of them go at once.
       Repair:
-        Grace: 2m
+        UnhealthyTimeout: 2m
         MaxUnhealthy: 50%
         LaunchFirst: true
       Updating:

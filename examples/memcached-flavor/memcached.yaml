@@ -10,4 +10,4 @@ groups:
       Flavor:
         Plugin: acme/memcached
         Properties: { Megabytes: 512 }
-      Repair: { Grace: 30s }
+      Repair: { UnhealthyTimeout: 30s }

@@ -134,7 +134,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
         properties: {
           Allocation: { Size: 3 },
           Updating: { MaxUnavailable: '20%', MaxSurge: 1, OnFailure: 'rollback' },
-          Repair: { Grace: '5m' },
+          Repair: { UnhealthyTimeout: '5m' },
           Instance: instance('web'),
           Flavor: {
             Plugin: 'vanilla',

@@ -78,9 +78,17 @@ export interface MachineTiming {
   readonly commandMs: number;
   /** The time until the boot script of a warm instance shuts it down. */
   readonly preparingMs: number;
+  /** The time that the first boot needs to install the software. */
+  readonly installMs: number;
 }
 
-const TIMING: MachineTiming = { agentMs: 4_000, silentMs: 300_000, commandMs: 300, preparingMs: 30_000 };
+const TIMING: MachineTiming = {
+  agentMs: 4_000,
+  silentMs: 300_000,
+  commandMs: 300,
+  preparingMs: 30_000,
+  installMs: 0,
+};
 
 /** A machine's persisted state, as plain JSON. */
 interface Kept {
@@ -138,6 +146,10 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     isUp,
     isReachable: (id) => isUp(id) && isConnected(id),
     bootsOf: (id) => machines.get(id)?.boots ?? 0,
+    isInstalled: (id) => {
+      const kept = machines.get(id);
+      return kept?.boots !== 1 || kept.ready || clock.now() >= kept.bootedAt + timing.installMs;
+    },
     lossOf,
     parameters: ({ id, secretsKey }) => {
       const role = ec2.instance(id)?.instanceProfile ?? 'none';
@@ -201,7 +213,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       );
     const { boots } = kept;
     const isUnderWay = () => isUp(place.id) && machines.get(place.id)?.boots === boots;
-    clock.at(clock.now(), async () => {
+    clock.at(clock.now() + (boots === 1 ? timing.installMs : 0), async () => {
       if (boots === 1 && isForWarm(sight.userData)) {
         await clock.sleep(timing.preparingMs);
         if (isUnderWay()) ec2.others?.shutDown?.(place.id);

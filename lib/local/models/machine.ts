@@ -27,6 +27,7 @@ export interface Site {
   isReachable(id: string): boolean;
   /** How often a machine has booted. */
   bootsOf(id: string): number;
+  isInstalled(id: string): boolean;
   /** How a machine was lost: `cut-off` from the network, its software `killed`, or its instance `gone`. */
   lossOf(id: string): Loss;
   /** Parameter Store, accessed with the machine's role. */

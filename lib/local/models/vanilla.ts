@@ -22,7 +22,7 @@ export const vanillaModel = (site: Site): SoftwareModel => {
     const before = (failing[id]?.check ?? check) === check ? failing[id] : undefined;
     const { failures, at, passedIn }: Failing = before ?? { failures: 0, at: 0 };
     const boot = site.bootsOf(id);
-    if (site.isUp(id)) {
+    if (site.isUp(id) && site.isInstalled(id)) {
       failing[id] = { failures: 0, at: 0, passedIn: boot, check };
       if (failures > 0 || passedIn !== boot) site.changed();
       return said(['check passes 0']);
