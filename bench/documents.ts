@@ -15,11 +15,12 @@ export const versioned = (
   size: number,
   subnet: string,
   maxUnavailable: number | string,
+  targetGroup?: string,
 ): SpecDocument => ({
   ID: 'web',
   Properties: {
     Allocation: { Size: size },
-    ...instanceAndFlavor(`web ${version}`, { SubnetId: subnet }),
+    ...instanceAndFlavor(`web ${version}`, { SubnetId: subnet }, targetGroup),
     Updating: { MaxUnavailable: maxUnavailable },
   },
 });
@@ -33,12 +34,13 @@ export const pets = (id: string, addresses: readonly string[]): SpecDocument => 
   },
 });
 
-const instanceAndFlavor = (id: string, place: Readonly<Record<string, string>>) => ({
+const instanceAndFlavor = (id: string, place: Readonly<Record<string, string>>, targetGroup?: string) => ({
   Instance: {
     Plugin: 'aws/ec2-instance',
     Properties: {
       RunInstancesInput: { ImageId: 'ami-0abc', InstanceType: 't3.small', ...place },
       Tags: { Name: id },
+      ...(targetGroup === undefined ? {} : { TargetGroupARNs: [targetGroup] }),
     },
   },
   Flavor: { Plugin: 'vanilla', Properties: { Init: ['#!/bin/sh', `echo ${id} > /etc/role`] } },

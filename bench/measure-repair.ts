@@ -1,3 +1,5 @@
+import { DEFAULT_TIMING } from '../lib/local/ec2/world.js';
+import { AWS_TIMINGS } from '../test/support/aws-timings.js';
 import type { Figure, Measured } from './figure.js';
 import { holdfastGroup, modelledGroup, type RepairedGroup, type Setup } from './repaired-groups.js';
 
@@ -8,6 +10,10 @@ interface Failure extends Partial<Setup> {
 }
 
 const USUAL = { bootMinutes: 2, graceMinutes: 10 };
+const AT_AWS = {
+  bootMinutes: (DEFAULT_TIMING.bootMs + AWS_TIMINGS.installMs) / 60_000,
+  checksMs: AWS_TIMINGS.checksMs,
+};
 const FAILURES: readonly Failure[] = [
   { size: 1, lost: 1 },
   { size: 1, lost: 1, launchFirst: true },
@@ -20,6 +26,9 @@ const FAILURES: readonly Failure[] = [
   { size: 4, lost: 2, apartMinutes: 8 },
   { size: 10, lost: 3, apartMinutes: 3 },
   { size: 20, lost: 20 },
+  { size: 1, lost: 1, ...AT_AWS },
+  { size: 4, lost: 1, ...AT_AWS },
+  { size: 20, lost: 20, ...AT_AWS },
 ];
 const LONGEST_SECONDS = 7_200;
 
@@ -56,7 +65,7 @@ const secondsToService = async (group: RepairedGroup, size: number): Promise<num
 
 const measureFailure = async ({ lost, apartMinutes = 0, ...given }: Failure): Promise<Figure> => {
   const setup = { ...USUAL, ...given };
-  const { size, bootMinutes, launchFirst } = setup;
+  const { size, bootMinutes, launchFirst, checksMs } = setup;
   const row = await compare(setup, async (group) => {
     if (group.serving() < size) throw new Error(`the group of ${size} was never in full service`);
     for (const [at, id] of group.live().slice(0, lost).entries()) {
@@ -68,14 +77,14 @@ const measureFailure = async ({ lost, apartMinutes = 0, ...given }: Failure): Pr
   const name = [
     `software dies on ${lost} of ${size}`,
     apartMinutes > 0 && `${apartMinutes} minutes apart`,
-    given.bootMinutes && `boot of ${bootMinutes} minutes`,
+    checksMs ? "at AWS's timings" : given.bootMinutes && `boot of ${bootMinutes} minutes`,
     launchFirst && 'LaunchFirst',
   ];
   // The default of `Repair.MaxUnhealthy` is a fifth.
   const atMost = lost > Math.ceil(size / 5) ? 2 * bootMinutes * 60 + 180 : bootMinutes * 60 + 90;
   return {
     ...row(`${name.filter(Boolean).join(', ')}: virtual time to full service`, 's', (seconds) => seconds),
-    ...((size > 1 || launchFirst) && { limit: { atMost } }),
+    ...((size > 1 || launchFirst) && !checksMs && { limit: { atMost } }),
   };
 };
 
@@ -125,6 +134,7 @@ export const measureRepair = async (): Promise<Measured> => {
     figures,
     notes: [
       "Where software dies, a boot takes 2 minutes and the grace is 10, or 20 for the slow boot. Times count from the load balancer's verdict on the last member, 5 s after a sweep. The target is one boot plus 90 s, or two boots plus 3 minutes beyond the breaker's limit. A group of one gets no stand-in by default. A shared outage is counted until 30 minutes after its end.",
+      "At [AWS's timings](../reference/figures.md#awss-timings), the software is ready two minutes before the status checks pass. Holdfast waits for those, and the model does not. These rows have no target, and would miss those of the other rows.",
       'Auto Scaling is a model, written from its User Guide and not compared with the service. It has the same grace, and replaces a tenth of the group at a time. The guide gives no period for its checks, so the model assumes a minute. It starts the next batch at its next check, or after a warmup of one boot. The service may replace fewer instances when all targets fail; the model does not.',
     ],
   };

@@ -1,3 +1,5 @@
+import { DEFAULT_TIMING } from '../lib/local/ec2/world.js';
+import { AWS_TIMINGS } from '../test/support/aws-timings.js';
 import { memoryGroupStore, memoryTable } from '../test/support/memory-store.js';
 import { unitsText } from './count-calls.js';
 import type { Figure, Limit, Measurement } from './figure.js';
@@ -6,6 +8,12 @@ import { floorSeconds, type Roll, rollOnce, type Watching } from './roll.js';
 const BOOT_SECONDS = 60;
 const DRAIN_SECONDS = 10;
 const SLOW = { bootSeconds: BOOT_SECONDS, drainSeconds: DRAIN_SECONDS };
+const AT_AWS = {
+  bootSeconds: (DEFAULT_TIMING.bootMs + AWS_TIMINGS.checksMs) / 1000,
+  checksMs: AWS_TIMINGS.checksMs,
+  drainSeconds: AWS_TIMINGS.drainSeconds,
+  isBalanced: true,
+} as const;
 const INSTANT = { bootSeconds: 0, drainSeconds: 0 };
 
 /** Instances, `MaxUnavailable`, and what that comes to: a percentage rounds down, to one at least. */
@@ -30,6 +38,10 @@ export const measureRoll: Measurement = {
     const figures: Figure[] = [];
     for (const [size, maxUnavailable, atOnce] of GROUPS)
       figures.push(await timeOf({ size, maxUnavailable, ...SLOW }, atOnce));
+    figures.push(
+      await timeOf({ size: 12, maxUnavailable: 1, ...AT_AWS }, 1),
+      await timeOf({ size: 12, maxUnavailable: '25%', ...AT_AWS }, 3),
+    );
     figures.push(await otherBoots());
     figures.push(await instantly(10, 25, 110), await instantly(100, 250, 1_013));
     figures.push(
@@ -43,7 +55,7 @@ export const measureRoll: Measurement = {
 };
 
 const NOTES = [
-  `The minimum time of a rollout is (1 + ⌈(n − 1) / MaxUnavailable⌉) × (drain + boot): one instance is replaced first, and the rest in batches. A boot takes ${BOOT_SECONDS} s from the launch until the status checks pass, and a drain ${DRAIN_SECONDS} s; with "no boot" both take no time. Calls take no time, so the excess is the delay until a health check finds a healthy instance.`,
+  `The minimum time of a rollout is (1 + ⌈(n − 1) / MaxUnavailable⌉) × (drain + boot): one instance is replaced first, and the rest in batches. A boot takes ${BOOT_SECONDS} s from the launch until the status checks pass, and a drain ${DRAIN_SECONDS} s; with "no boot" both take no time. At [AWS's timings](../reference/figures.md#awss-timings), the drain is a target group's deregistration delay. Calls take no time, so the excess is the delay until a health check finds a healthy instance.`,
   "EC2 calls exclude the sweep's, and grow with the number of batches. The commit makes two reads and a dry run, and the first and last pass each make a read. Each batch needs one DescribeInstances, TerminateInstances and RunInstances, and one DescribeInstanceStatus for each health check. The first check comes after the boot time of earlier members, and later checks halve the remaining time.",
 ];
 
@@ -60,7 +72,7 @@ const timeOf = async (roll: Roll, atOnce: number): Promise<Figure> => {
   const { seconds, calls } = await rollOnce(roll, inMemory());
   const floor = floorSeconds(roll, atOnce);
   return {
-    what: `${roll.size} instances, MaxUnavailable ${roll.maxUnavailable}: time over the minimum`,
+    what: `${roll.size} instances, MaxUnavailable ${roll.maxUnavailable}${roll.isBalanced ? ", at AWS's timings" : ''}: time over the minimum`,
     value: seconds / floor,
     unit: '×',
     limit: { atMost: 1.1 },

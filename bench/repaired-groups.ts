@@ -1,5 +1,6 @@
 /** The same group behind a load balancer, run by Holdfast or by the model of Auto Scaling. */
 
+import { AWS_TIMINGS } from '../test/support/aws-timings.js';
 import { autoScalingModel, type Launched } from './auto-scaling-model.js';
 import { startPlane } from './plane.js';
 
@@ -9,6 +10,8 @@ export interface Setup {
   readonly bootMinutes: number;
   readonly graceMinutes: number;
   readonly launchFirst?: true;
+  /** How long EC2's status checks take. The model does not wait for them. */
+  readonly checksMs?: number;
 }
 
 export interface RepairedGroup {
@@ -34,11 +37,13 @@ const software = ({ bootMinutes }: Setup) => {
 };
 
 export const holdfastGroup = async (setup: Setup): Promise<RepairedGroup> => {
-  const plane = await startPlane();
+  const plane = await startPlane(
+    setup.checksMs === undefined ? {} : { timing: { checksMs: setup.checksMs } },
+  );
   const { clock, cloud } = plane;
   const { ec2, elb } = cloud;
   const { dead, works } = software(setup);
-  const arn = elb.createTargetGroup({ name: 'web', deregistrationDelaySeconds: 300 });
+  const arn = elb.createTargetGroup({ name: 'web', deregistrationDelaySeconds: AWS_TIMINGS.drainSeconds });
   const RunInstancesInput = { ImageId: 'ami-0abc', InstanceType: 't3.small' };
   const Properties = {
     Allocation: { Size: setup.size },

@@ -17,6 +17,10 @@ export interface Roll {
   readonly bootSeconds: number;
   /** How long the command takes that an instance runs before its end; 0: there is none. */
   readonly drainSeconds: number;
+  /** The drain is a target group's deregistration delay instead of a command. */
+  readonly isBalanced?: true;
+  /** The part of the boot that the status checks take, if it is not half. */
+  readonly checksMs?: number;
 }
 
 export interface Rolled<Seen> {
@@ -50,17 +54,22 @@ export const floorSeconds = (
 
 /** Rolls a converged group once, from 5 s after a sweep on. */
 export const rollOnce = async <Seen>(
-  { size, maxUnavailable, bootSeconds, drainSeconds }: Roll,
+  { size, maxUnavailable, bootSeconds, drainSeconds, isBalanced, checksMs = bootSeconds * 500 }: Roll,
   { store, watch }: Watching<Seen>,
 ): Promise<Rolled<Seen>> => {
   const plane = await startPlane({
-    timing: timingOf(bootSeconds),
+    timing: timingOf(bootSeconds, checksMs),
     ...(store === undefined ? {} : { storeOf: () => store }),
-    ...(drainSeconds > 0 ? { flavors: flavorRegistry([drained]) } : {}),
+    ...(drainSeconds > 0 && !isBalanced ? { flavors: flavorRegistry([drained]) } : {}),
   });
   try {
     putNodes(plane, drainSeconds);
-    await plane.commit([versioned(1, size, WIDE_SUBNET, maxUnavailable)]);
+    // The target group is in the default VPC.
+    const subnet = isBalanced ? 'subnet-1' : WIDE_SUBNET;
+    const arn =
+      isBalanced &&
+      plane.cloud.elb.createTargetGroup({ name: 'web', deregistrationDelaySeconds: drainSeconds });
+    await plane.commit([versioned(1, size, subnet, maxUnavailable, arn)]);
     await plane.converge();
     await plane.toMinute(5_000);
     let hasSucceeded = false;
@@ -71,7 +80,7 @@ export const rollOnce = async <Seen>(
     const seen = watch(plane);
     const started = plane.clock.now();
     const cpuMs = await cpuOf(async () => {
-      await plane.commit([versioned(2, size, WIDE_SUBNET, maxUnavailable)]);
+      await plane.commit([versioned(2, size, subnet, maxUnavailable, arn)]);
       await plane.clock.runUntil(() => hasSucceeded, {
         limitMs: PATIENCE * size * (bootSeconds + drainSeconds + LEAST_SECONDS) * 1000,
       });
@@ -82,9 +91,9 @@ export const rollOnce = async <Seen>(
   }
 };
 
-const timingOf = (bootSeconds: number): LocalCloudOptions['timing'] => ({
-  bootMs: bootSeconds * 500,
-  checksMs: bootSeconds * 500,
+const timingOf = (bootSeconds: number, checksMs: number): LocalCloudOptions['timing'] => ({
+  bootMs: bootSeconds * 1000 - checksMs,
+  checksMs,
   ...(bootSeconds === 0 ? { shuttingDownMs: 0 } : {}),
 });
 
