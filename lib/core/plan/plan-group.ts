@@ -22,6 +22,7 @@ import { warmSource } from './launch/launch-revision.js';
 import { whyDuplicatesBlock, whyLaunchesAreBlocked } from './launch/never-listed.js';
 import { pausedForCapacity } from './launch/pause-for-capacity.js';
 import { planLaunches } from './launch/plan-launches.js';
+import { trustsTarget } from './launch/rollback-room.js';
 import { planVolumes } from './plan-volumes.js';
 import { ORDER_LOOK_MS, SLOW_LOOK_MS, setPolls } from './polls.js';
 import { heldWaits, withinLedger } from './postpone.js';
@@ -60,7 +61,8 @@ export const planGroup = (
   const given = { group: serving, observed: { ...observed, members }, now, launchesBlocked, warm };
   const { plan, situation } = afterEndedRollout(given, declared, atSettledSize(given, declared));
   const hasPool = declared.spec.warm !== undefined || warm.length > 0 || serving !== group;
-  const usable = fallbackLimitOf(group) === undefined ? observed.steady : undefined;
+  const usable =
+    fallbackLimitOf(group) === undefined && !trustsTarget(situation) ? observed.steady : undefined;
   const source = warmSource(plan, declared, fallbackOf(group, declared, usable));
   const whole = hasPool
     ? planWarm(plan, situation, {

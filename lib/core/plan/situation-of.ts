@@ -13,6 +13,7 @@ import { churnOf } from './churn/churn.js';
 import { storedBreaker, withGrowth } from './launch/growth.js';
 import { openPools } from './launch/holds.js';
 import { recordBoots } from './launch/record-boots.js';
+import { withRollbackRoom } from './launch/rollback-room.js';
 import { triedImagesAfter } from './launch/untried-images.js';
 import type { Roll, Situation } from './situation.js';
 import { withReclaimedBoots } from './spot/reclaimed-boots.js';
@@ -60,7 +61,7 @@ export const situationOf = (
   const before = storedBreaker(group);
   const breaker = breakerState(before, elsewhere, spec, now, group.breakerOverrideUntil);
   const { backoff, fallbackBackoff } = failed;
-  const situation = withStandIns({
+  const base = withRollbackRoom({
     group: {
       ...group,
       noRoom: holds,
@@ -102,6 +103,7 @@ export const situationOf = (
     now,
     warm: given.warm,
   });
+  const situation = withStandIns(base);
   const churn = churnOf(situation);
   return withGrowth(churn === undefined ? situation : { ...situation, churn }, before);
 };

@@ -110,3 +110,13 @@ export const afterRemovals = (situation: Situation, actions: readonly Action[]):
 /** Whether the member's place is declared: always for cattle, and for a pet when its logical ID is declared. */
 export const hasDeclaredPlace = ({ spec, declared }: Situation, { member }: Classified): boolean =>
   spec.allocation.kind === 'size' || (member.logicalId !== undefined && declared.has(member.logicalId));
+
+/** A pet's place is free only when its instance is terminated: two instances must never share an identity. */
+export const emptySlots = (situation: Situation): readonly LogicalId[] => {
+  const { allocation } = situation;
+  const held = new Set([
+    ...situation.members.filter((entry) => entry.bucket !== 'gone').map((entry) => entry.member.logicalId),
+    ...launchOrders(situation).map((order) => order.slot),
+  ]);
+  return allocation.kind === 'logicalIds' ? allocation.logicalIds.filter((slot) => !held.has(slot)) : [];
+};

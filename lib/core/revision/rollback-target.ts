@@ -1,4 +1,4 @@
-import type { GroupRecord, SteadyRevision } from '../group/group-record.js';
+import type { CommittedRevision, GroupRecord, SteadyRevision } from '../group/group-record.js';
 import { originOf } from './origin.js';
 import type { RevisionFacts } from './revision-standing.js';
 import { hasConverged, revisionStanding } from './revision-standing.js';
@@ -41,3 +41,10 @@ export const rollbackTarget = (record: RevisionHistory): SteadyRevision | { read
   );
   return found ?? { why: 'no revision with another config has converged' };
 };
+
+/** The rollback that requested the group's last roll. A later commit that replaces no member, such as a scale, does not end it. */
+export const currentRollback = ({
+  history,
+  rollsSince,
+}: Pick<GroupRecord, 'history' | 'rollsSince'>): CommittedRevision | undefined =>
+  history.find((entry) => entry.number === rollsSince && originOf(entry) === 'rollback');

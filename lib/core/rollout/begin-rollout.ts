@@ -1,6 +1,7 @@
 import type { Instant, RolloutId } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 import { originOf } from '../revision/origin.js';
+import { currentRollback } from '../revision/rollback-target.js';
 import { isHeld, isRolling, type Rollout, undrainedOf } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import type { RolloutFacts } from './rollout-facts.js';
@@ -103,7 +104,7 @@ const newRollout = (
   to: number,
   configHash: group.configHash,
   ...(group.restartBefore === undefined ? {} : { restartBefore: group.restartBefore }),
-  isRollback: originOf(group.history[0]) === 'rollback',
+  isRollback: originOf(group.history[0]) === 'rollback' || currentRollback(group) !== undefined,
   startedAt: now,
   resumedAt: now,
   phase: 'canary',

@@ -299,7 +299,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'fill the place of a pet that is shutting down',
-    file: 'lib/core/plan/launch/plan-launches.ts',
+    file: 'lib/core/plan/situation.ts',
     find: "...situation.members.filter((entry) => entry.bucket !== 'gone')",
     replace: "...situation.members.filter((entry) => entry.bucket !== 'gone' && entry.bucket !== 'ending')",
     also: [

@@ -8,6 +8,7 @@
  * 4. The declared revision is untried, or its rollout is halted: the warm pool is kept at the steady revision.
  * 5. The breaker is open, and no new instance of the declared revision works: failed members get stand-ins of the steady revision.
  *
+ * None of these applies to a rollback whose target works (`rollback-room.ts`).
  * The group does not grow from a steady revision that its committer could not roll back to (`fallbackRoom`).
  * `rollOf` in `situation-of.ts` computes what the phase allows.
  */
@@ -22,6 +23,7 @@ import type { Revision } from '../../spec/group-spec.js';
 import { type Blocker, deferred, launchWait, type Wait } from '../../wait.js';
 import { type Roll, type Situation, staying } from '../situation.js';
 import { areAllRefused } from './holds.js';
+import { fillsFromTarget } from './rollback-room.js';
 import { poolsForPet } from './successors.js';
 
 /** A number of instances and the revision that they are launched from. */
@@ -138,7 +140,10 @@ export const lastRunSource = (
   situation: Situation,
   ended: Classified | undefined,
 ): LaunchSource | undefined => {
-  const revision = isHeld(situation.roll?.rollout) ? lastRunRevision(situation, ended) : undefined;
+  const revision =
+    isHeld(situation.roll?.rollout) && !fillsFromTarget(situation)
+      ? lastRunRevision(situation, ended)
+      : undefined;
   return revision && { count: 1, revision, note: `, from revision ${revision.number}, which it last ran` };
 };
 

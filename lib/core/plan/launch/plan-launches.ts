@@ -7,7 +7,14 @@ import { type Blocker, blocked, deferred, launchWait, quiet, type Wait } from '.
 import { disksForSlot, newVolume } from '../disks-for-slot.js';
 import { needsOneMore } from '../leader-quorum.js';
 import type { Replacements } from '../replacements.js';
-import { hasDeclaredPlace, launchOrders, type PartialPlan, type Situation, staying } from '../situation.js';
+import {
+  emptySlots,
+  hasDeclaredPlace,
+  launchOrders,
+  type PartialPlan,
+  type Situation,
+  staying,
+} from '../situation.js';
 import { poolChooser } from './choose-pools.js';
 import { growthToLaunch } from './growth.js';
 import { countOf, heldByCluster, withDataFirst } from './held-by-cluster.js';
@@ -167,16 +174,6 @@ const occupiedPlaces = (situation: Situation): readonly LogicalId[] => {
 
 const notIn = (slots: readonly LogicalId[], others: ReadonlySet<LogicalId>): readonly LogicalId[] =>
   slots.filter((slot) => !others.has(slot));
-
-/** A pet's place is free only when its instance is terminated: two instances must never share an identity. */
-const emptySlots = (situation: Situation): readonly LogicalId[] => {
-  const { allocation } = situation;
-  const held = new Set([
-    ...situation.members.filter((entry) => entry.bucket !== 'gone').map((entry) => entry.member.logicalId),
-    ...launchOrders(situation).map((order) => order.slot),
-  ]);
-  return allocation.kind === 'logicalIds' ? allocation.logicalIds.filter((slot) => !held.has(slot)) : [];
-};
 
 /**
  * The places that fit under the ceiling. A member that returns with its data always fits: undeclared members cannot leave the cluster

@@ -6,9 +6,10 @@ import type { Classified } from '../../member/classify.js';
 import { isPresent, stopCause } from '../../member/instance.js';
 import { isEarly } from '../../member/stand-in.js';
 import { isStaying } from '../../member/standing.js';
-import { runs } from '../../revision/candidate.js';
+import { failureKey, runs } from '../../revision/candidate.js';
 import type { Revision } from '../../spec/group-spec.js';
 import { BREAKER_WINDOW_MS, LAUNCH_SKEW_MS } from '../breaker.js';
+import { fillsFromTarget } from '../launch/rollback-room.js';
 import type { Situation } from '../situation.js';
 import type { Probe } from './stand-in-state.js';
 
@@ -65,6 +66,9 @@ export const isProbing = (situation: Situation, revision: Revision): boolean => 
 export const revisionToProbe = (situation: Situation): Revision | undefined => {
   const { fallback, steady, revision, members } = situation;
   if (fallback === undefined || !isProbing(situation, revision)) return undefined;
+  // A rollback probes the withdrawn release only after a probe of its target has failed.
+  if (fillsFromTarget(situation) && situation.group.standInBackoff?.of !== failureKey(revision))
+    return undefined;
   const isInUse =
     steady !== undefined || members.some((entry) => isStaying(entry) && runs(entry, fallback, revision));
   return isInUse ? fallback : undefined;

@@ -1,0 +1,110 @@
+import { describe, expect } from 'vitest';
+import { scenario } from '../support/scenario/scenario.js';
+import {
+  AS_ON_AWS,
+  breakImage,
+  deploy,
+  NEW,
+  OLD,
+  release,
+  running,
+} from '../support/scenario/scenario-rollbacks.js';
+import { became, ID, replaced } from '../support/scenario/scenario-rollouts.js';
+import type { World } from '../support/world.js';
+
+const scale = async (world: World, Size: number, seconds = 60) => {
+  await world.api('Group.SetSize', { ID, Size });
+  await world.advance(seconds);
+};
+
+const rollBack = async (world: World, meanwhile: () => void = () => {}, more = {}) => {
+  await deploy(world, release(OLD, more, 3), release(NEW, more, 3));
+  const withdrawn = running(world, NEW);
+  meanwhile();
+  await world.api('Group.Rollback', { ID });
+  return { added: () => running(world, NEW).filter((id) => !withdrawn.includes(id)).length };
+};
+
+describe('the empty places of a group that rolls back', () => {
+  scenario(
+    'get the target before its canary is verified, while one member at a time is terminated',
+    async (world) => {
+      const { added } = await rollBack(world, undefined, { Updating: { MaxUnavailable: 3 } });
+      await world.advance(60);
+      await scale(world, 6);
+      expect([added(), running(world, OLD).length, running(world, NEW).length]).toEqual([0, 4, 2]);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
+    'get the target after one failure beside an instance that works, and so does the warm pool',
+    async (world) => {
+      const { added } = await rollBack(world, undefined, { Warm: { Size: 1 } });
+      await became(world, 'running', 3);
+      await replaced(world, 1, 600);
+      const known = world.members(ID).flatMap(({ id, tags }) => (tags['holdfast.warm'] ? [] : id));
+      const next = () =>
+        world
+          .members(ID)
+          .find((it) => !known.includes(it.id) && it.state === 'running' && !it.tags['holdfast.warm']);
+      await world.until('a second instance runs', () => next() !== undefined, 600);
+      world.others.impair(next()?.id ?? '');
+      await became(world, 'paused');
+      await scale(world, 5, 1_200);
+      expect([added(), running(world, OLD).length]).toEqual([0, 5]);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
+    'get the withdrawn release only while the target has no capacity',
+    async (world) => {
+      const { added } = await rollBack(world, () =>
+        world.faults.add({ kind: 'no-capacity', instanceType: 't3.micro', forMs: 900_000 }),
+      );
+      await scale(world, 6, 90);
+      expect(world.members(ID)).toHaveLength(5);
+      await world.advance(1_200);
+      expect(running(world, NEW)).toHaveLength(6);
+      const before = added();
+      await scale(world, 8);
+      expect([added(), running(world, OLD).length]).toEqual([before, 2]);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
+    'get the withdrawn release while EC2 refuses the target',
+    async (world) => {
+      await rollBack(world);
+      world.faults.add({ kind: 'deleted', id: OLD });
+      await world.advance(600);
+      await scale(world, 6);
+      expect(running(world, NEW)).toHaveLength(6);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
+    'get the withdrawn release once the instances of the target have failed',
+    async (world) => {
+      await rollBack(world, () => breakImage(world, OLD));
+      await scale(world, 6, 1_200);
+      expect(running(world, NEW)).toHaveLength(6);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
+    'get the withdrawn release after stop-update',
+    async (world) => {
+      const { added } = await rollBack(world);
+      await world.advance(60);
+      await world.api('Group.StopUpdate', { ID });
+      await scale(world, 5);
+      expect(added()).toBe(2);
+    },
+    AS_ON_AWS,
+  );
+});
