@@ -2,12 +2,20 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { sourceFiles } from './test/architecture/source-files.js';
 import { KIT } from './test/support/kit.js';
+import { namedPaths, OPT_IN, refuseOptIn } from './test/support/left-out.js';
 import { SETUP_FILES, TEST_ENVIRONMENT } from './test/support/offline.js';
 import { shellTests } from './test/support/shell-tests.js';
-import { atLength, isThorough } from './test/support/thorough.js';
 import { WORKER_FLAGS } from './test/support/worker-flags.js';
 
-/** `npm test` skips these files. CI runs them, and so does `HOLDFAST_THOROUGH=1 npx vitest run test/docs`. */
+const named = namedPaths();
+refuseOptIn(named);
+// A command that names a path runs every test under it. `test:functions` names folders only to narrow `npm test`.
+if (named.length > 0 && process.env.npm_lifecycle_event !== 'test:functions')
+  process.env.HOLDFAST_THOROUGH ??= '1';
+// This module reads the variable when it loads.
+const { atLength, isThorough } = await import('./test/support/thorough.js');
+
+/** `npm test` skips these files, and CI runs them. */
 const SLOW = 'test/**/*.slow.test.ts';
 
 /** CI runs these slow files only on the Node of Lambda. */
@@ -29,19 +37,15 @@ export default defineConfig({
   resolve: { alias: KIT },
   test: {
     include: process.env.HOLDFAST_THOROUGH === 'stories' ? STORIES : ['test/**/*.test.ts'],
-    // On real nodes, on moto, in a real browser, installed by npm: `npm run test:nodes`, `test:aws`, `test:console`, `test:package`.
     exclude: [
-      'test/nodes/**',
-      'test/providers/real/**',
-      'test/moto/**',
-      'test/console/page/browser/**',
-      'test/package/install/**',
+      ...Object.keys(OPT_IN).map((folder) => `${folder}/**`),
       ...(isThorough ? [] : [SLOW]),
       ...atLength([], LONG),
       ...NEED_LINUX,
     ],
     environment: 'node',
     globalSetup: [
+      'test/support/left-out.ts',
       'test/support/policy-coverage.ts',
       'test/support/test-folder.ts',
       'test/support/work-budget.ts',
