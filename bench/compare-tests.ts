@@ -1,6 +1,7 @@
 /**
  * `npm run bench:tests -- OTHER [--at-most PERCENT]` compares the CPU time of `npm test` here and in the checkout OTHER. Both run at
- * the same time, so that the machine's load affects them alike. It exits 1 when a run fails or the share is above PERCENT.
+ * the same time, so that the machine's load affects them alike. It exits 1 when a run fails or exceeds its budget of
+ * work, or when the share is above PERCENT.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,6 +10,7 @@ import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { ENFORCE_BUDGET } from '../test/support/work-budget.js';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -31,7 +33,7 @@ const measure = async (cwd: string): Promise<{ readonly seconds: number; readonl
   const { HOLDFAST_THOROUGH: _, ...env } = process.env;
   const child = spawn('sh', ['-c', 'npm test 2>&1; code=$?; times; exit $code'], {
     cwd,
-    env: { ...env, LC_NUMERIC: 'C' },
+    env: { ...env, LC_NUMERIC: 'C', [ENFORCE_BUDGET]: '1' },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [output, [code]] = await Promise.all([text(child.stdout), once(child, 'close')]);
