@@ -1,4 +1,4 @@
-/** The record of stand-ins (docs/internals/protocol/replacement.md#stand-ins-for-failed-members). No link ties one to its member, since one order launches many. */
+/** The record of stand-ins (docs/internals/protocol/stand-ins.md). No link ties one to its member, since one order launches many. */
 
 /**
  * `early`: the stand-in of a failed member whose repair does not wait for it. `probe`: an early one that tests whether new instances

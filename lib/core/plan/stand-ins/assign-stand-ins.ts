@@ -1,4 +1,4 @@
-/** Matches the stand-ins on record with the members that need one (docs/internals/protocol/replacement.md#stand-ins-for-failed-members). */
+/** Matches the stand-ins on record with the members that need one (docs/internals/protocol/stand-ins.md). */
 
 import type { InstanceId } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';

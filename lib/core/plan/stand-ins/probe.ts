@@ -1,4 +1,4 @@
-/** The half-open state of the breaker: one stand-in tests whether new instances work (docs/internals/protocol/replacement.md#probes). */
+/** The half-open state of the breaker: one stand-in tests whether new instances work (docs/internals/protocol/stand-ins.md#probes). */
 
 import type { InstanceId, Instant } from '../../base/ids.js';
 import type { Breaker } from '../../group/group-record.js';
