@@ -110,14 +110,19 @@ const shownAfter = ({ listed, records }: PassState): readonly Pick<InstanceRecor
 };
 
 /** Publishes an event for each difference between the stored status and the new one. */
-const publishChanges = async (state: PassState, status: GroupStatus, { breaker }: Plan): Promise<void> => {
+const publishChanges = async (
+  state: PassState,
+  status: GroupStatus,
+  { breaker, provesRevision }: Plan,
+): Promise<void> => {
   const { status: before, breaker: was, watch } = state.group;
   const publish = (name: EventName, reason: string) => publishEvent(state, name, reason);
-  const { converged, healthy, declared, upToDate, wouldDo = [], quorumLost, clusterAlarm } = status;
+  const { converged, instances, declared, upToDate, wouldDo = [], quorumLost, clusterAlarm } = status;
   // A group can converge with members of another config: adopted ones, or under an opportunistic strategy.
-  const config = upToDate >= declared ? ' and up to date' : `, ${upToDate} up to date`;
+  const config = provesRevision || declared === 0 ? ' and up to date' : `, ${upToDate} up to date`;
+  const spares = instances > declared ? ` (plus ${instances - declared} spare)` : '';
   if (converged && !before.converged)
-    await publish('group.converged', `${healthy} of ${declared} healthy${config}`);
+    await publish('group.converged', `${declared} of ${declared} healthy${spares}${config}`);
   if (wouldDo.length > 0 && wouldDo.join() !== before.wouldDo?.join())
     await publish('group.observed', `would ${firstOf(wouldDo, 10)}`);
   await publishBreakerChange(state, was, breaker);

@@ -4,13 +4,12 @@ import { FAR_AWAY, type GroupRecord } from '../group/group-record.js';
 import { heldBack } from '../group/holding.js';
 import type { Observation } from '../group/observation.js';
 import { countMembers } from '../member/count-members.js';
-import { isAside, isStaying, needsFreshRead } from '../member/standing.js';
+import { needsFreshRead } from '../member/standing.js';
 import type { Draft, Plan } from '../plan.js';
 import { fallbackLimitOf } from '../revision/fallback-limit.js';
-import { provesRevision } from '../revision/record-evidence.js';
 import { fallbackOf } from '../revision/untried.js';
 import { moveRollout, needsTrial } from '../rollout/move-rollout.js';
-import { isRolling, type Rollout, waitsForApproval } from '../rollout.js';
+import { isRolling, type Rollout } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
 import { deferred, launchWait, quiet, type Wait } from '../wait.js';
@@ -29,7 +28,8 @@ import { heldWaits, withinLedger } from './postpone.js';
 import { refreshesNow } from './refresh.js';
 import { planRemovals, type Removals, WATCHED } from './remove/plan-removals.js';
 import { shrinkingNow, waitsForRunners } from './remove/shrinking.js';
-import { countsOf, protectedSurplus, standingPets } from './report/divergence.js';
+import { isConverged, provesRevision } from './report/convergence.js';
+import { countsOf, protectedSurplus } from './report/divergence.js';
 import { findProblems, isEvacuating } from './report/find-problems.js';
 import { outageOf } from './report/patience.js';
 import { shortfallOf } from './report/shortfall.js';
@@ -73,7 +73,7 @@ export const planGroup = (
       })
     : plan;
   // This pass stores a new steady revision, which outdates a warm pool that was filled from the earlier one.
-  const outdatesPool = source.steady && provesRevision(whole) && group.steady?.specHash !== group.specHash;
+  const outdatesPool = source.steady && whole.provesRevision && group.steady?.specHash !== group.specHash;
   const settled = settleLaunches(whole, situation);
   // The spread comes last, because Node 20 is slow to add keys to a copied object.
   return {
@@ -178,6 +178,7 @@ const planMembers = (facts: Facts, declared: Revision, scaleInHeld: string | und
   const waiting = waitingOf(situation, waits, acting);
   const rollout = roll && waiting && withWait(roll.rollout, waiting, onlyWaits(situation, waits, acting));
   setPolls(situation, waits);
+  const converged = counts.surplus === 0 && isConverged(situation, divergence, decided);
   const plan: Draft = {
     actions: held === undefined ? decided.actions : [],
     ...(held === undefined && group.watch === 'watched' ? disruptedBy(situation, decided) : {}),
@@ -193,7 +194,8 @@ const planMembers = (facts: Facts, declared: Revision, scaleInHeld: string | und
     ...churnedBy(situation, decided),
     ...(situation.failingZone && { zoneFailure: situation.failingZone.stored }),
     divergence,
-    converged: counts.surplus === 0 && isConverged(situation, divergence, decided),
+    converged,
+    provesRevision: provesRevision(situation, converged),
     breaker: situation.breaker.breaker,
     ...launchEvidence(group, situation),
     ...marksAfter(situation, held === undefined ? decided.actions : []),
@@ -266,28 +268,4 @@ const laterGrowth = (situation: Situation): readonly Wait[] => {
   return later > 0
     ? [quiet(launchWait(later, deferred('rollout', 'the group grows after the rollout')))]
     : [];
-};
-
-/** Exactly the declared members are running, up to date and healthy, and nothing is left to do. */
-const isConverged = (situation: Situation, divergence: number, { actions }: PartialPlan): boolean => {
-  const { group, members } = situation;
-  const named = new Set(group.destroying.map(({ instance }) => instance));
-  const mayBeMixed = situation.spec.updating.strategy === 'opportunistic';
-  return (
-    group.watch === 'watched' &&
-    !isRolling(situation.roll?.rollout) &&
-    !waitsForApproval(situation.roll?.rollout) &&
-    (mayBeMixed || !members.some((entry) => isStaying(entry) && entry.outdated)) &&
-    divergence === 0 &&
-    actions.length === 0 &&
-    group.orders.length === 0 &&
-    standingPets(situation) === 0 &&
-    situation.zones.leaving.size === 0 &&
-    situation.standIns.kept.size === 0 &&
-    !members.some((entry) => (isStaying(entry) || isAside(entry)) && named.has(entry.member.id)) &&
-    members.every(
-      (entry) =>
-        entry.bucket === 'healthy' || isAside(entry) || entry.bucket === 'gone' || entry.bucket === 'ending',
-    )
-  );
 };

@@ -9,11 +9,11 @@ import { revisionKey, untriedRevisions } from './untried.js';
 type Evidence = Pick<GroupRecord, 'finished' | 'steady' | 'basis' | 'served' | 'tried' | 'untried'>;
 
 /**
- * A revision under which the group converged, with every member running it, becomes the one to heal from and to roll back to. Its
+ * A revision that has converged or rolled out, with every member running it, becomes the one to heal from and to roll back to. Its
  * images count as served, for groups that take theirs from this one. A revision that no instance runs has proved nothing.
  */
 export const steadyOf = (group: GroupRecord, declared: Revision, plan: Plan, now: Instant): Evidence => {
-  if (!provesRevision(plan)) return {};
+  if (!plan.provesRevision) return {};
   const { revision, finished = [], steady, specHash, configHash } = group;
   const earlier = group.history
     .map(({ number }) => number)
@@ -27,10 +27,6 @@ export const steadyOf = (group: GroupRecord, declared: Revision, plan: Plan, now
     ...(served === undefined || served === group.served ? {} : { served }),
   };
 };
-
-/** Whether the group has converged with every member on the declared revision. */
-export const provesRevision = ({ converged, counts }: Pick<Plan, 'converged' | 'counts'>): boolean =>
-  converged && counts.declared > 0 && counts.upToDate >= counts.declared;
 
 /** Remembers that the revision had a healthy instance, since the group may scale to zero before it converges. */
 export const triedOf = (group: GroupRecord, revision: Revision, plan: Plan): Evidence => {

@@ -24,7 +24,7 @@ export const steps = (maxLength: number): fc.Arbitrary<Step[]> =>
     { maxLength, size: 'max' },
   );
 
-const CONVERGED = { converged: true, counts: { declared: 3, upToDate: 3 } } as Plan;
+const CONVERGED = { provesRevision: true } as Plan;
 
 const converged = (group: GroupRecord): GroupRecord => ({
   ...group,

@@ -138,9 +138,7 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     const { rollout } = plan;
     if (rollout !== undefined && rollout.id !== group.rollout?.id) count.rollouts += 1;
     group = { ...noted(group, plan), ...(plan.untried ? {} : { tried: revisionKey(revision) }) };
-    const isDone = rollout?.status === 'succeeded' || rollout?.status === 'rolled-back';
-    const isAllNew = plan.counts.declared > 0 && plan.counts.upToDate >= plan.counts.declared;
-    if (isAllNew && (plan.converged || (isDone && steady?.specHash !== revision.specHash))) {
+    if (plan.provesRevision) {
       steady = revision;
       group = { ...group, steady: committed(revision) };
     }

@@ -5,6 +5,7 @@ import { inBucket, type Situation } from '../situation.js';
 /**
  * How many surplus members may be terminated now. A size that a user has confirmed applies at once. With `Scaling`, a step is limited
  * by `scaleInLimit` of the current size, and the next step waits until EC2 has terminated these, or they hang, or it refuses to.
+ * Stand-ins are no part of a step.
  */
 export const scaleInStep = (situation: Situation, present: number): number => {
   const { spec } = situation;
@@ -16,9 +17,10 @@ export const scaleInStep = (situation: Situation, present: number): number => {
   );
   const going = [...inBucket(situation, 'leaving'), ...inBucket(situation, 'ending')].filter(
     ({ member, bucket }) =>
-      bucket === 'leaving'
+      member.standIn === undefined &&
+      (bucket === 'leaving'
         ? !refused.has(member.id)
-        : member.destroyedByUs && !hangsInShutdown(member, situation.now),
+        : member.destroyedByUs && !hangsInShutdown(member, situation.now)),
   ).length;
   return Math.max(0, scaleInLimit(spec, present + going) - going);
 };

@@ -47,7 +47,10 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
   const tooMany = excessOf(situation, shown);
   const runners = waitsForRunners(situation);
   const due = Math.min(tooMany, Math.max(0, shown.length - (runners?.keeps ?? 0)));
-  const count = due === 0 ? 0 : Math.min(due, scaleInStep(situation, shown.length));
+  const spares = new Set(needlessStandIns(situation, progress, shown));
+  // Spares hold no place, so they leave together.
+  const step = due === 0 ? 0 : scaleInStep(situation, shown.length - spares.size);
+  const count = Math.min(due, step + spares.size);
   const hold = (more: number, blocker: Blocker) => {
     if (more > 0)
       progress.waits.push(
@@ -89,9 +92,13 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
   const preferred =
     situation.spec.spot === undefined ? progress.waiting : preferredForScaleIn(situation, removable);
   const replaced = new Set([...released, exchangedMember(situation, present)]);
-  const spares = new Set(needlessStandIns(situation, progress, shown));
-  return aroundUndrained(situation, removalOrder(removable, preferred, { replaced, spares }))
-    .slice(0, count)
+  const ordered = aroundUndrained(situation, removalOrder(removable, preferred, { replaced, spares })).slice(
+    0,
+    due,
+  );
+  const inStep = new Set(ordered.filter((entry) => !spares.has(entry)).slice(0, step));
+  return ordered
+    .filter((entry) => spares.has(entry) || inStep.has(entry))
     .map((entry) => ({
       entry,
       why: `${present.length} present, ${size} declared (${describe(entry, situation)})`,

@@ -9,11 +9,13 @@ import {
   MINUTE,
   NOON,
   plan,
+  rolloutOf,
   terminated,
   unhealthy,
   unknown,
   unreached,
   V1,
+  V2,
   ZONES,
 } from '../../../support/planner/planner-samples.js';
 
@@ -45,6 +47,41 @@ describe('the record of stand-ins', () => {
     });
     const { actions, undone } = plan({}, [...failed, booting('i-p', 0, { standIn: 'probe' })]);
     expect([actions, undone.at(-1)]).toMatchObject([[], { reason: 'probe', work: { count: 1 } }]);
+  });
+});
+
+const recovered = healthy('i-3', { ...C, hasStandIn, healthSince: NOON });
+
+describe('a group with a stand-in', () => {
+  it.each([standIn, booting('i-s', 0, { standIn: 'early' })])(
+    'is converged once its member has recovered, if the spare is $health',
+    (spare) => {
+      expect(plan({}, [...two, recovered, spare])).toMatchObject({ converged: true, provesRevision: true });
+      expect(plan({}, [...two, unhealthy('i-3', MINUTE), spare]).converged).toBe(false);
+    },
+  );
+
+  it('does not prove its revision by a spare that outnumbers an outdated member', () => {
+    const members = [...two, { ...recovered, configHash: V2 }, standIn];
+    expect(plan({ updating: { strategy: 'opportunistic' } }, members)).toMatchObject({
+      converged: true,
+      provesRevision: false,
+    });
+  });
+});
+
+describe('a rollout that has ended', () => {
+  const leaving = [...two, healthy('i-3'), standIn];
+
+  it.each([
+    ['proves its revision before the group converges', {}, leaving, true],
+    ['proves nothing if it was opportunistic', { opportunistic: true }, leaving, false],
+    ['proves nothing if it failed', { status: 'failed' }, leaving, false],
+    ['proves nothing about a later revision', { to: 0 }, leaving, false],
+    ['proves nothing without healthy members', {}, [booting('i-1', 0)], false],
+  ] as const)('%s', (_, change, members, provesRevision) => {
+    const rollout = rolloutOf({ status: 'succeeded', to: 1, configHash: V1, ...change });
+    expect(plan({}, members, { rollout })).toMatchObject({ converged: false, provesRevision });
   });
 });
 
