@@ -89,6 +89,9 @@ export const onOrder = (situation: Situation): number =>
 export const standInsOnOrder = (situation: Situation): number =>
   launchOrders(situation).reduce((sum, { standIn, count }) => (standIn ? sum + count : sum), 0);
 
+export const placesOnOrder = (situation: Situation): number =>
+  onOrder(situation) - standInsOnOrder(situation);
+
 export const inBucket = (situation: Situation, bucket: Classified['bucket']): readonly Classified[] =>
   situation.members.filter((entry) => entry.bucket === bucket);
 

@@ -107,7 +107,7 @@ describe('the stand-ins of a zone that has recovered', () => {
       actions: [],
       problems: [],
       divergence: 0,
-      converged: false,
+      converged: true,
       undone: [{ reason: 'zone-unstable', work: { count: 2 } }],
       lookAgainAt: NOON + 16 * MINUTE,
     });

@@ -2,15 +2,15 @@ import type { InstanceId } from '../../base/ids.js';
 import { type PlanClock, reached, untimed } from '../../base/plan-clock.js';
 import type { InstanceRecord } from '../../member/instance.js';
 import { stopCause } from '../../member/instance.js';
-import { isRolling } from '../../rollout.js';
 import { resolveAmount } from '../../spec/amount.js';
 import type { Market, Pool, Revision, Spot } from '../../spec/group-spec.js';
 import { dollars, marketsOf, priceIn } from '../../spec/markets.js';
 import { type Before, ofFirstType, type Placed, spread } from '../placement.js';
-import { launchOrders, type Situation, sizeOf, staying } from '../situation.js';
+import { type Situation, sizeOf, staying } from '../situation.js';
 import { inMarket, marketsThere, spotFullNow } from '../spot/spot-markets.js';
 import { likelyPools } from './likely-pools.js';
 import { imageLimiter } from './untried-images.js';
+import { zonesInUse } from './zones-in-use.js';
 
 /** The pool chosen for a number of new instances. */
 export interface Chosen extends Placed {
@@ -23,7 +23,12 @@ export interface Chosen extends Placed {
 /** Chooses pools for new instances, and tracks its earlier choices within one plan. */
 export interface PoolChooser {
   /** Places fewer than `count` when capacity is insufficient. `pools`: the eligible pools of the revision. */
-  readonly choose: (revision: Revision, count: number, pools?: readonly Pool[]) => readonly Chosen[];
+  readonly choose: (
+    revision: Revision,
+    count: number,
+    pools?: readonly Pool[],
+    areStandIns?: boolean,
+  ) => readonly Chosen[];
 }
 
 /**
@@ -35,14 +40,15 @@ export const poolChooser = (
   replaced: ReadonlySet<InstanceId>,
   onlyFills = false,
 ): PoolChooser => {
-  const zones = new Map(zonesInUse(situation, replaced));
+  const inUse = zonesInUse(situation, replaced);
+  let zones = inUse.places;
   const there = { ...marketsThere(situation, onlyFills ? new Set() : replaced) };
   const ranks = spotRanks(situation);
   const limited = imageLimiter(situation);
 
   const put = (placed: readonly Placed[], market?: Market): void => {
     for (const { pool, count } of placed) {
-      zones.set(pool.zone ?? '', (zones.get(pool.zone ?? '') ?? 0) + count);
+      inUse.add(pool.zone, count, zones === inUse.serving ? 'stand-in' : 'member');
       if (market !== undefined) there[market] += count;
     }
   };
@@ -90,7 +96,8 @@ export const poolChooser = (
   };
 
   return {
-    choose: (revision, count, pools = revision.pools) => {
+    choose: (revision, count, pools = revision.pools, areStandIns = false) => {
+      zones = areStandIns ? inUse.serving : inUse.places;
       const { failingZone } = situation;
       if (failingZone?.isElsewhere === undefined) return place(revision, pools, count);
       // A failing zone is the last resort for an empty place, and never gets a stand-in.
@@ -163,22 +170,4 @@ const wasRecentlyInterrupted = (member: InstanceRecord, now: PlanClock): boolean
   const at = stopCause(member) === 'spot' ? (member.goneAt ?? now.instant) : member.leavingBy?.at;
   // No timer: this only ranks pools.
   return at !== undefined && !reached(untimed(now), at + RECENT_INTERRUPTION_MS);
-};
-
-/**
- * Counts members and ordered instances by zone. A member that is being replaced only breaks ties between otherwise equal zones; if it
- * counted in full, the group could end up less balanced than it began.
- */
-const zonesInUse = (situation: Situation, replaced: ReadonlySet<InstanceId>): ReadonlyMap<string, number> => {
-  const zones = new Map<string, number>();
-  const rolls = isRolling(situation.roll?.rollout);
-  const comesFirst = situation.budget.ceiling > sizeOf(situation);
-  for (const { member, outdated } of staying(situation)) {
-    const goes = rolls ? comesFirst && outdated : replaced.has(member.id);
-    zones.set(member.zone ?? '', (zones.get(member.zone ?? '') ?? 0) + (goes ? 0.001 : 1));
-  }
-  for (const order of launchOrders(situation)) {
-    zones.set(order.zone ?? '', (zones.get(order.zone ?? '') ?? 0) + order.count);
-  }
-  return zones;
 };

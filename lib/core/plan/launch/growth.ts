@@ -4,7 +4,7 @@ import type { Instant } from '../../base/ids.js';
 import type { Breaker, GroupRecord } from '../../group/group-record.js';
 import { declaredSize } from '../../spec/group-spec.js';
 import { placesWithoutMember } from '../headcount.js';
-import { onOrder, type Situation, sizeOf, standInsOnOrder } from '../situation.js';
+import { placesOnOrder, type Situation, sizeOf } from '../situation.js';
 
 /** The desired size of the last completed pass. */
 const lastSize = ({ status }: GroupRecord): number | undefined =>
@@ -21,8 +21,6 @@ const launchedSince = ({ members }: Situation, from: Instant): number =>
 /** Counts the new places that have had no instance yet. An order may still be refused, so it does not count as one. */
 const unlaunched = (situation: Situation, { growth }: Breaker): number =>
   growth === undefined ? 0 : Math.max(0, growth.launches - launchedSince(situation, growth.from));
-
-const placesOnOrder = (situation: Situation): number => onOrder(situation) - standInsOnOrder(situation);
 
 /** Updates the record of growth. `before`: the breaker that the last plan left. */
 export const withGrowth = (situation: Situation, before: Breaker): Situation => {

@@ -28,7 +28,7 @@ import {
   noMoreDeclared,
   steadySource,
 } from './launch-revision.js';
-import { silentSubnets, subnetsForStandIns } from './silent-subnets.js';
+import { answeringPools, subnetsForStandIns } from './silent-subnets.js';
 
 /** EC2 fulfils an order of this size quickly. A larger launch is split, and a plugin gets an order for each instance (docs/internals/protocol/orders.md#launches). */
 const MAX_PER_ORDER = 100;
@@ -226,8 +226,7 @@ const poolsOf = (
     const allowed = pools.filter(({ subnet = '' }) => answering.some((subnets) => subnets.has(subnet)));
     return { preferred: allowed, allowed };
   }
-  const silent = row.subnets === 'all' ? undefined : silentSubnets(situation);
-  const answering = silent?.size ? pools.filter(({ subnet }) => !silent.has(subnet)) : pools;
+  const answering = row.subnets === 'all' ? pools : answeringPools(situation, pools);
   return {
     preferred: row.standIn === 'early' ? leastFailed(situation, answering) : answering,
     allowed: pools,
@@ -253,11 +252,10 @@ const launchFrom = (
   chooser: PoolChooser,
 ): PartialPlan => {
   const { preferred, allowed } = poolsOf(situation, source);
-  const first = chooser.choose(source.revision, source.count, preferred);
-  const chosen =
-    first.length > 0 || preferred === allowed
-      ? first
-      : chooser.choose(source.revision, source.count, allowed);
+  const choose = (pools: readonly Pool[]) =>
+    chooser.choose(source.revision, source.count, pools, source.row.standIn !== undefined);
+  const first = choose(preferred);
+  const chosen = first.length > 0 || preferred === allowed ? first : choose(allowed);
   const missing = source.count - total(chosen);
   const steady = source.steady ? { steady: source.steady } : {};
   const isProbe = source.row.pace === 'probe' && isProbing(situation, source.revision);

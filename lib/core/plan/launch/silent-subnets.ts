@@ -3,6 +3,7 @@
 import type { Classified } from '../../member/classify.js';
 import { hasOnlyMissedChecks, isStaying } from '../../member/standing.js';
 import { isUnreached } from '../../member/unreached.js';
+import type { Pool } from '../../spec/group-spec.js';
 import type { Situation } from '../situation.js';
 
 const configOf = ({ member, outdated }: Classified): string => `${member.configHash} ${outdated}`;
@@ -29,13 +30,18 @@ const wasUnreached = (entry: Classified, { now }: Situation): boolean =>
   !isStaying(entry) && hasOnlyMissedChecks(entry.member, entry.member.goneAt ?? now.instant);
 
 /** The subnets that are the last resort for a launch: a member there is or was unreached, and members are healthy only elsewhere. */
-export const silentSubnets = (situation: Situation): ReadonlySet<string | undefined> => {
+const silentSubnets = (situation: Situation): ReadonlySet<string | undefined> => {
   const { members } = situation;
   const silent = members.filter((entry) => isUnreached(entry) || wasUnreached(entry, situation));
   const healthy = silent.length === 0 ? [] : members.filter(({ bucket }) => bucket === 'healthy');
   const subnets = new Set(healthy.length === 0 ? [] : silent.map(({ member }) => member.subnet));
   for (const { member } of healthy) subnets.delete(member.subnet);
   return subnets;
+};
+
+export const answeringPools = (situation: Situation, pools: readonly Pool[]): readonly Pool[] => {
+  const silent = silentSubnets(situation);
+  return silent.size === 0 ? pools : pools.filter(({ subnet }) => !silent.has(subnet));
 };
 
 /** Names the subnet of an unreached member, for the status. */

@@ -8,11 +8,12 @@ import type { Action, Plan } from '../../plan.js';
 import { declaredSize } from '../../spec/group-spec.js';
 import { countOf } from '../launch/held-by-cluster.js';
 import { canStandIn } from '../remove/silent-members.js';
-import { onOrder, type Situation, sizeOf, standInsOnOrder, staying } from '../situation.js';
+import { placesOnOrder, type Situation, sizeOf, standInsOnOrder, staying } from '../situation.js';
 import { type Need, needsOf, standsInForFailed } from './needs.js';
-import { hasLasted, probeOf, relapsedStandIn, withProbeResult } from './probe.js';
-import { stableAt } from './spares.js';
+import { probeOf, relapsedStandIn, withProbeResult } from './probe.js';
+import { heldSpares, stableAt } from './spares.js';
 import { type Kept, NO_STAND_INS, type StandIns } from './stand-in-state.js';
+import { takingOver } from './take-over.js';
 import { mayHaveUnrecorded, recordedOrInferred } from './unrecorded.js';
 
 /** Adds the stand-ins to a situation. Their back-off ends with the last member that needs one. */
@@ -79,20 +80,33 @@ const assign = (situation: Situation): StandIns => {
   const first = claimsBeside(recorded);
   const standIns = beyondSize(situation, present, recorded, first);
   const claims = standIns.size === recorded.size ? first : claimsBeside(standIns);
-  const covered = claims.slice(0, standIns.size + standInsOnOrder(situation));
+  const available = standIns.size + standInsOnOrder(situation);
+  const vacant = standIns.size === 0 ? 0 : vacantPlaces(situation, present, standIns);
+  // A spare that has left a place to a refill serves for that place, and no longer for its recovered member.
+  const covered = claims.slice(0, Math.min(available, Math.max(needyOf(claims).length, available - vacant)));
   const kept = new Map<InstanceId, Kept>();
   for (const [at, { entry, cause, note, launches }] of claims.entries()) {
     const exists = at < covered.length;
     if (!exists && !launches) continue;
-    const needed = entry.bucket !== 'healthy' && ({ room: 'beyond', note, exists } as const);
+    const needed = (entry.bucket !== 'healthy' || vacant > 0) && ({ room: 'beyond', note, exists } as const);
     kept.set(entry.member.id, { cause, kept: true, ...needed });
   }
+  const others = present.filter(({ member }) => !kept.has(member.id));
+  const held = heldSpares(situation, others, standIns, {
+    unclaimed: available - covered.length,
+    open: sizeOf(situation) - (present.length - standIns.size),
+    isRefillDue: vacant > 0,
+  });
+  // With `room`, a spare does not count as filling the vacant place.
+  for (const { member } of held)
+    kept.set(member.id, { cause: 'failed', kept: true, ...(vacant > 0 && { room: 'beyond', exists: true }) });
   const failed = claims.filter(({ launches }) => launches).map(({ entry }) => entry);
   const probe = probes ? probeOf(situation, standIns, failed, relapsed) : undefined;
   return {
     kept,
     instances: new Set([...standIns].map(({ member }) => member.id)),
     recovered: covered.map(({ entry }) => entry).filter(({ bucket }) => bucket === 'healthy'),
+    held,
     marks: changedMarks(situation, present, standIns, covered, probe?.working.length === 0),
     probe,
   };
@@ -135,28 +149,27 @@ const keepsStandIn = (
   );
 };
 
-const TAKEOVER: readonly Classified['bucket'][] = ['healthy', 'booting', 'unknown', 'absent', 'unhealthy'];
+/** Counts the places that neither a member nor an order fills. */
+const vacantPlaces = (
+  situation: Situation,
+  present: readonly Classified[],
+  standIns: ReadonlySet<Classified>,
+): number => Math.max(0, sizeOf(situation) - (present.length - standIns.size) - placesOnOrder(situation));
 
-/**
- * The stand-ins after some have taken over empty places. One that a member still needs takes over only once it has been healthy for
- * ten minutes. So a stand-in that does not boot delays no refill, and each one lets only one repair pass the breaker.
- */
+const needyOf = (claims: readonly Claim[]): readonly Classified[] =>
+  claims.map(({ entry }) => entry).filter(({ bucket }) => bucket !== 'healthy');
+
+/** The stand-ins after some have taken over empty places. */
 const beyondSize = (
   situation: Situation,
   present: readonly Classified[],
   recorded: ReadonlySet<Classified>,
   claims: readonly Claim[],
 ): ReadonlySet<Classified> => {
-  const ordered = standInsOnOrder(situation);
-  const empty = sizeOf(situation) - (present.length - recorded.size) - (onOrder(situation) - ordered);
-  if (empty <= 0) return new Set([...recorded, ...successors(situation, present, recorded, claims)]);
-  const best = [...recorded].sort(
-    (a, b) =>
-      TAKEOVER.indexOf(a.bucket) - TAKEOVER.indexOf(b.bucket) || a.member.healthSince - b.member.healthSince,
-  );
-  const needless = recorded.size + ordered - claims.filter(({ entry }) => entry.bucket !== 'healthy').length;
-  const lasting = best.filter((entry) => hasLasted(situation, entry)).length;
-  return new Set(best.slice(Math.min(empty, Math.max(needless, lasting))));
+  const empty = vacantPlaces(situation, present, recorded);
+  if (empty === 0) return new Set([...recorded, ...successors(situation, present, recorded, claims)]);
+  const placed = takingOver(situation, recorded, needyOf(claims), empty);
+  return new Set([...recorded].filter((entry) => !placed.has(entry)));
 };
 
 /**

@@ -11,6 +11,7 @@ import type { Revision } from '../../spec/group-spec.js';
 import { BREAKER_WINDOW_MS, LAUNCH_SKEW_MS } from '../breaker.js';
 import { fillsFromTarget } from '../launch/rollback-room.js';
 import type { Situation } from '../situation.js';
+import { keepsZonesEven, matchingMembers } from './even-zones.js';
 import type { Probe } from './stand-in-state.js';
 
 /** A fault that needs traffic shows only some minutes after the boot. */
@@ -48,9 +49,23 @@ export const probeOf = (
       (entry.finished || (relapsed === undefined ? entry.bucket === 'healthy' : hasLasted(situation, entry))),
   );
   const due = failed.filter((entry) => entry.bucket === 'unhealthy' && entry.pastGrace);
-  const lasting = due.length === 0 ? [] : [...standIns].filter((entry) => hasLasted(situation, entry));
-  const repairable = new Set<InstanceId>(due.slice(0, lasting.length).map(({ member }) => member.id));
-  return { working, relapsed, repairable };
+  const passing = due.length === 0 ? [] : repairableOf(situation, standIns, due);
+  return { working, relapsed, repairable: new Set<InstanceId>(passing.map(({ member }) => member.id)) };
+};
+
+/** One due member for each lasting stand-in. One in the wrong zone waits for the other healthy ones, since it can then leave the place to a refill. */
+const repairableOf = (
+  situation: Situation,
+  standIns: ReadonlySet<Classified>,
+  due: readonly Classified[],
+): readonly Classified[] => {
+  const healthy = [...standIns].filter(({ bucket }) => bucket === 'healthy');
+  const lasting = healthy.filter((entry) => hasLasted(situation, entry));
+  if (!keepsZonesEven(situation)) return due.slice(0, lasting.length);
+  const matching = matchingMembers(situation, standIns, lasting, due);
+  return lasting.length < healthy.length
+    ? matching
+    : [...new Set([...matching, ...due])].slice(0, lasting.length);
 };
 
 /** Whether a stand-in of this revision would be a probe: the breaker is open, and no new instance of it works. */

@@ -39,7 +39,13 @@ export const needlessStandIns = (
 ): readonly Classified[] => {
   if (standIns.instances.size === 0) return [];
   const all = holders.filter(({ member }) => standIns.instances.has(member.id));
-  const needed = present.filter((entry) => !taken.has(entry) && replacements.get(entry.member.id)?.kept);
-  const removable = all.filter(({ protection }) => protection === undefined);
-  return removalOrder(removable).slice(0, Math.max(0, all.length - needed.length));
+  const needed = present.filter(
+    (entry) => !taken.has(entry) && replacements.get(entry.member.id)?.kept && !standIns.held.includes(entry),
+  );
+  if (all.length <= needed.length) return [];
+  const spares = new Set(all.filter(({ protection }) => protection === undefined));
+  // The members count for the zones, so the stand-ins that stay are those that can take over.
+  return removalOrder(holders, undefined, { replaced: new Set(), spares })
+    .filter((entry) => spares.has(entry))
+    .slice(0, all.length - needed.length);
 };

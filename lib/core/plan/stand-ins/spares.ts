@@ -2,22 +2,66 @@
 
 import type { Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
-import { deferred, type Wait, wait } from '../../wait.js';
+import { type Blocker, deferred, type Wait, wait } from '../../wait.js';
 import type { Situation } from '../situation.js';
+import { keepsZonesEven } from './even-zones.js';
 
 const STABLE_MINUTES = 15;
 
 /** Each member has its own time. With one for all, a single flapping member would keep every spare. */
 export const stableAt = ({ member }: Classified): Instant => member.healthSince + STABLE_MINUTES * 60_000;
 
-/** The scale-in that waits for the recovered members. */
-export const spareWaits = ({ standIns: { recovered, kept } }: Situation): readonly Wait[] => {
-  if (recovered.length === 0) return [];
-  const first = recovered.reduce((a, b) => (stableAt(b) < stableAt(a) ? b : a));
-  const { id } = first.member;
-  const count = recovered.length;
-  const reason = kept.get(id)?.cause === 'zone-failure' ? 'zone-unstable' : 'spare';
-  const why = `${id} has recovered, and its stand-in stays until it has been healthy for ${STABLE_MINUTES} minutes`;
-  const work = { kind: 'terminate', cause: 'surplus', count, what: `destroy ${count} more` } as const;
-  return [wait(work, deferred(reason, why, { until: stableAt(first) }))];
+interface Demand {
+  /** The stand-ins that no member claims. */
+  readonly unclaimed: number;
+  /** The places without a member; negative in a scale-in. */
+  readonly open: number;
+  readonly isRefillDue: boolean;
+}
+
+/** The unclaimed spares that stay: one for each place whose new instance is not healthy yet. `others`: all but the kept members. */
+export const heldSpares = (
+  situation: Situation,
+  others: readonly Classified[],
+  standIns: ReadonlySet<Classified>,
+  { unclaimed, open, isRefillDue }: Demand,
+): readonly Classified[] => {
+  if (unclaimed <= 0) return [];
+  const spares = others.filter((entry) => standIns.has(entry));
+  if (isRefillDue) return spares.slice(0, unclaimed);
+  const starting = others.filter((entry) => !standIns.has(entry) && isStarting(entry)).length;
+  const awaited = keepsZonesEven(situation) ? Math.max(0, open + starting) : 0;
+  const usable = ['healthy', 'booting'].flatMap((it) => spares.filter(({ bucket }) => bucket === it));
+  return usable.slice(0, Math.min(unclaimed, awaited));
 };
+
+const isStarting = ({ bucket, member }: Classified): boolean =>
+  bucket === 'booting' || (!member.everHealthy && bucket !== 'unhealthy');
+
+/** The terminations of spares that wait. */
+export const spareWaits = (situation: Situation): readonly Wait[] => [
+  ...recoveryWaits(situation),
+  ...waitsOf(situation.standIns.held, () =>
+    deferred('stand-in', 'a spare stays until the new member is healthy'),
+  ),
+];
+
+const waitsOf = (
+  entries: readonly Classified[],
+  blockerOf: (first: Classified) => Blocker,
+): readonly Wait[] => {
+  const { 0: first, length: count } = entries;
+  const work = { kind: 'terminate', cause: 'surplus', count, what: `destroy ${count} more` } as const;
+  return first === undefined ? [] : [wait(work, blockerOf(first))];
+};
+
+const recoveryWaits = ({ standIns: { recovered, kept } }: Situation): readonly Wait[] =>
+  waitsOf(
+    [...recovered].sort((a, b) => stableAt(a) - stableAt(b)),
+    (first) => {
+      const { id } = first.member;
+      const reason = kept.get(id)?.cause === 'zone-failure' ? 'zone-unstable' : 'spare';
+      const why = `${id} has recovered, and its stand-in stays until it has been healthy for ${STABLE_MINUTES} minutes`;
+      return deferred(reason, why, { until: stableAt(first) });
+    },
+  );

@@ -9,12 +9,14 @@ export interface Kept extends Replacement {
 
 /** The stand-ins of one plan, and the members that are kept beside them. */
 export interface StandIns {
-  /** The members that get a stand-in or have one. A recovered member has no `room`. */
+  /** The members that get a stand-in or have one. A recovered member has `room` only while a place is vacant. */
   readonly kept: ReadonlyMap<InstanceId, Kept>;
   /** The stand-ins that run beyond the size. */
   readonly instances: ReadonlySet<InstanceId>;
   /** The healthy members that still have a stand-in, which is then a spare. */
   readonly recovered: readonly Classified[];
+  /** The spares that stay although no member claims them. Each is in `kept`, as its own stand-in. */
+  readonly held: readonly Classified[];
   /** The marks that differ from the records. */
   readonly marks: ReadonlyMap<InstanceId, StandInMarks>;
   /** Set while the breaker is open in a group whose failed members get stand-ins. */
@@ -35,5 +37,6 @@ export const NO_STAND_INS: StandIns = {
   kept: new Map(),
   instances: new Set(),
   recovered: [],
+  held: [],
   marks: new Map(),
 };

@@ -1,8 +1,17 @@
 /** Whole incidents on the planner's world, where a boot takes a minute. Only the machines are judged. */
 
 import { describe, expect, it } from 'vitest';
+import { choicesOf } from '../../../support/planner/arbitrary-features.js';
 import type { Machine } from '../../../support/planner/planner-machines.js';
-import { count, type Declared, HOUR, MINUTE, V1, V2 } from '../../../support/planner/planner-samples.js';
+import {
+  count,
+  type Declared,
+  HOUR,
+  MINUTE,
+  V1,
+  V2,
+  ZONES,
+} from '../../../support/planner/planner-samples.js';
 import { plannerWorld } from '../../../support/planner/planner-world.js';
 
 type Fault = (machine: Machine & { readonly age: number; readonly index: number }) => boolean;
@@ -10,7 +19,10 @@ type Fault = (machine: Machine & { readonly age: number; readonly index: number 
 const site = (size: number, declared: Declared = {}) => {
   const world = plannerWorld((items) => items);
   const commit = (change: Declared) =>
-    world.declare({ size, ...declared, ...change }, { atMost: size + 1, atLeast: 0 });
+    world.declare(
+      { size, ...declared, ...change },
+      { atMost: Math.max(size, change.size ?? 0) + 1, atLeast: 0 },
+    );
   commit({});
   world.settle();
   world.run(HOUR);
@@ -23,6 +35,10 @@ const site = (size: number, declared: Declared = {}) => {
     launched: world.machines().length - size,
     lost: world.machines().filter((it, index) => index < size && !running().includes(it)).length,
     updated: running().filter(({ hash }) => hash === V2).length,
+    zones: running()
+      .map(({ zone }) => zone)
+      .sort()
+      .join(''),
     rollout: world.group().rollout?.status,
     isBreakerOpen: world.group().breaker.openSince !== undefined,
   });
@@ -161,6 +177,93 @@ describe('a spare', () => {
     run(1);
     commit({ size: 3 });
     expect(run(1)).toMatchObject({ running: 3, lost: 1 });
+  });
+});
+
+describe('the zones', () => {
+  const TWO = { pools: ZONES.slice(0, 2) };
+  const second: Fault = ({ index }) => index === 1;
+  const withSpare = (size: number, declared: Declared) => {
+    const it = site(size, declared);
+    it.run(2, first(1));
+    it.run(1);
+    return it;
+  };
+
+  it.each([0, 1])('need no further launch if both members fail and number %i stays down', (dead) => {
+    const { run } = site(2, TWO);
+    run(5, first(2));
+    expect(run(30, ({ index }) => index === dead)).toMatchObject({ zones: 'ab', launched: 2 });
+  });
+
+  it('keep the stand-in in the right zone when the other is due', () => {
+    for (const dead of [0, 1]) {
+      const { run } = site(2, { ...TWO, repair: { unhealthyTimeoutSeconds: 1800 } });
+      run(5, first(2));
+      expect(run(30, ({ index }) => index === dead)).toMatchObject({ zones: 'ab', launched: 2 });
+    }
+  });
+
+  it('get a refill, while a spare in the wrong zone serves until that is healthy', () => {
+    const { run } = withSpare(2, TWO);
+    expect(run(9, second)).toMatchObject({ serving: 2, launched: 1 });
+    for (let step = 0; step < 6; step += 1) expect(run(0.5, second).serving).toBeGreaterThanOrEqual(2);
+    expect(run(0)).toMatchObject({ zones: 'ab', launched: 2 });
+  });
+
+  it('stay even if the group grows beside a stand-in that then leaves', () => {
+    const { commit, run } = site(2, { pools: ZONES });
+    run(2, first(1));
+    commit({ size: 3 });
+    run(2, first(1));
+    expect(run(16)).toMatchObject({ zones: 'abc', launched: 2 });
+  });
+
+  it('stay even if two members die under an open breaker beside a spare', () => {
+    const { run } = withSpare(3, { pools: ZONES });
+    expect(run(20, ({ index }) => index === 1 || index === 2)).toMatchObject({ zones: 'abc', serving: 3 });
+  });
+
+  it('stay even if a member is terminated under an open breaker beside an old spare', () => {
+    const { world, run, idOf } = withSpare(3, { pools: ZONES });
+    run(10);
+    run(2, first(2));
+    world.kill(idOf(2));
+    run(2, first(2));
+    expect(run(20)).toMatchObject({ zones: 'abc' });
+  });
+
+  it('cost no second member for one lucky spare in the wrong zone', () => {
+    const { run } = withSpare(6, { pools: ZONES });
+    expect(run(30, ({ index }) => ![0, 3, 6].includes(index))).toMatchObject({ serving: 3, lost: 1 });
+  });
+
+  it('end even after any short failures, deaths and growth', () => {
+    for (let seed = 1; seed <= 60; seed += 1) {
+      const { pick } = choicesOf(seed);
+      const pools = ZONES.slice(0, pick(2, 3));
+      let size = pick(2, 3, 4, 6);
+      const { world, run } = site(size, { pools });
+      const commit = () => world.declare({ size, pools }, { atMost: 2 * size, atLeast: 0 });
+      commit();
+      world.drainsTake(pick(0, 5) * MINUTE);
+      const downUntil = new Map<string, number>();
+      const fails: Fault = ({ id }) => world.now() < (downUntil.get(id) ?? 0);
+      // Two failures in one zone would make launches avoid it.
+      const victims = pools.flatMap(({ zone }) => world.machines().find((it) => it.zone === zone)?.id ?? []);
+      for (let step = 0; step < 5; step += 1) {
+        const [act, id] = [pick<number | string>(0.5, 2, 5, 999, 'kill', 'grow'), pick(...victims)];
+        if (act === 'grow') size += 1;
+        if (typeof act === 'number') downUntil.set(id, world.now() + act * MINUTE);
+        else if (act === 'kill') world.kill(id);
+        else commit();
+        run(pick(0, 0.5, 1, 3, 8), fails);
+      }
+      const { zones, running } = run(45, fails);
+      const counts = pools.map(({ zone }) => [...zones].filter((it) => it === zone).length);
+      const isEven = Math.max(...counts) - Math.min(...counts) <= 1;
+      expect({ isEven, running }, world.lines.join('\n')).toEqual({ isEven: true, running: size });
+    }
   });
 });
 

@@ -1,0 +1,86 @@
+/** Stand-ins leave the zones as even as refills would (docs/internals/protocol/stand-ins.md#zones). */
+
+import type { Classified } from '../../member/classify.js';
+import { isHeld, isRolling } from '../../rollout.js';
+import { poolChooser } from '../launch/choose-pools.js';
+import { answeringPools } from '../launch/silent-subnets.js';
+import { launchOrders, type Situation, staying } from '../situation.js';
+import { standsInForFailed } from './needs.js';
+import { NO_STAND_INS } from './stand-in-state.js';
+
+/** A runner's spare may have a job, and a rollout chooses the zones of its own instances. */
+export const keepsZonesEven = (situation: Situation): boolean => {
+  const { rollout } = situation.group;
+  const rolls = (isRolling(rollout) && !rollout.opportunistic) || isHeld(rollout);
+  return standsInForFailed(situation) && !situation.spec.ephemeral && !rolls;
+};
+
+/** Counts the places that members and orders hold in each zone. */
+const placesByZone = (situation: Situation, standIns: ReadonlySet<Classified>) => {
+  const counts = new Map<string | undefined, number>();
+  const of = (zone: string | undefined) => counts.get(zone) ?? 0;
+  const add = (zone: string | undefined, count = 1) => void counts.set(zone, of(zone) + count);
+  for (const entry of staying(situation)) if (!standIns.has(entry)) add(entry.member.zone);
+  for (const { standIn, zone, count } of launchOrders(situation)) if (!standIn) add(zone, count);
+  return { of, add };
+};
+
+/**
+ * Gives a function that assigns one of the `empty` places to a stand-in, unless the refill of each would go to an emptier zone. It asks
+ * the placement of launches, so a zone that is full, avoided or silent asks for nothing.
+ */
+export const placeTaker = (
+  situation: Situation,
+  standIns: ReadonlySet<Classified>,
+  empty: number,
+): ((entry: Classified) => boolean) => {
+  const { revision, zones, failingZone } = situation;
+  const instances = new Set([...standIns].map(({ member }) => member.id));
+  const pools = answeringPools(situation, revision.pools).filter(
+    (it) => failingZone?.isElsewhere?.(it) ?? true,
+  );
+  const refills = poolChooser(
+    { ...situation, standIns: { ...NO_STAND_INS, instances } },
+    new Set([...instances, ...zones.leaving.keys()]),
+  ).choose(revision, empty, pools);
+  const refilled = placesByZone(situation, standIns);
+  // For each empty place, the members that its refill would find in its zone.
+  const levels: number[] = [];
+  for (const { pool, count } of refills.filter((it) => it.pool.zone !== undefined)) {
+    for (let more = 0; more < count; more += 1) levels.push(refilled.of(pool.zone) + more);
+    refilled.add(pool.zone, count);
+  }
+  levels.sort((a, b) => a - b);
+  while (levels.length < empty) levels.push(Number.POSITIVE_INFINITY);
+  const places = placesByZone(situation, standIns);
+  return ({ member: { zone } }) => {
+    const at = levels.findIndex((level) => level >= places.of(zone));
+    if (at < 0) return false;
+    levels.splice(at, 1);
+    places.add(zone);
+    return true;
+  };
+};
+
+/** The failed members whose places these stand-ins can take without harm: one in the same zone for each, or else in a fuller one. */
+export const matchingMembers = (
+  situation: Situation,
+  standIns: ReadonlySet<Classified>,
+  takers: readonly Classified[],
+  failed: readonly Classified[],
+): readonly Classified[] => {
+  const places = placesByZone(situation, standIns);
+  const left = [...failed];
+  const matched: Classified[] = [];
+  const match = (to: string | undefined, fits: (from: string | undefined) => boolean): boolean => {
+    const at = left.findIndex(({ member }) => fits(member.zone));
+    if (at < 0) return false;
+    places.add(left[at]?.member.zone, -1);
+    places.add(to);
+    matched.push(...left.splice(at, 1));
+    return true;
+  };
+  const others = takers.map(({ member }) => member.zone).filter((to) => !match(to, (from) => from === to));
+  for (const to of others) match(to, (from) => places.of(from) > places.of(to));
+  return matched;
+};

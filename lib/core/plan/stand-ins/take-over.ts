@@ -1,0 +1,49 @@
+/** Which stand-ins take over empty places. */
+
+import type { Classified } from '../../member/classify.js';
+import { type Situation, standInsOnOrder } from '../situation.js';
+import { keepsZonesEven, placeTaker } from './even-zones.js';
+import { hasLasted } from './probe.js';
+
+const TAKEOVER: readonly Classified['bucket'][] = ['healthy', 'booting', 'unknown', 'absent', 'unhealthy'];
+
+/**
+ * A stand-in that a member still needs takes over only once it has been healthy for ten minutes. So one that does not boot delays no
+ * refill, and each one lets only one repair pass the breaker. One in the wrong zone leaves the place to another, or to a refill.
+ * `needy`: the members that are not healthy and claim a stand-in.
+ */
+export const takingOver = (
+  situation: Situation,
+  recorded: ReadonlySet<Classified>,
+  needy: readonly Classified[],
+  empty: number,
+): ReadonlySet<Classified> => {
+  const best = [...recorded].sort(
+    (a, b) =>
+      TAKEOVER.indexOf(a.bucket) - TAKEOVER.indexOf(b.bucket) || a.member.healthSince - b.member.healthSince,
+  );
+  const needless = recorded.size + standInsOnOrder(situation) - needy.length;
+  const lasting = best.filter((entry) => hasLasted(situation, entry)).length;
+  const count = Math.min(empty, best.length, Math.max(needless, lasting));
+  if (count === 0 || !keepsZonesEven(situation)) return new Set(best.slice(0, count));
+  // A lasting stand-in that took no place would let a second repair pass the breaker.
+  const owesPlace =
+    hasRepairedPastBreaker(situation) && needy.length > 0 && lasting > 0 && lasting < needy.length + count;
+  const mayRefill = !owesPlace && situation.backoff.failures === 0 && situation.launchesBlocked === undefined;
+  const usable = best.filter(({ bucket }) => bucket === 'healthy' || (mayRefill && bucket === 'booting'));
+  const candidates = best.slice(0, Math.max(count, owesPlace || needless < count ? lasting : usable.length));
+  const takesPlace = placeTaker(situation, recorded, empty);
+  const chosen = new Set<Classified>();
+  for (const entry of candidates) if (chosen.size < count && takesPlace(entry)) chosen.add(entry);
+  if (!mayRefill) for (const entry of candidates) if (chosen.size < count) chosen.add(entry);
+  return chosen;
+};
+
+const hasRepairedPastBreaker = ({ breaker: { holding, breaker }, members }: Situation): boolean =>
+  holding &&
+  members.some(
+    ({ bucket, member }) =>
+      (bucket === 'leaving' || bucket === 'standby' || member.destroyedByUs) &&
+      member.standIn === undefined &&
+      (member.goneAt ?? Number.POSITIVE_INFINITY) >= (breaker.openSince ?? 0),
+  );
