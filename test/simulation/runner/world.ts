@@ -157,6 +157,8 @@ export const startSimulatedWorld = async (
       ),
     (id, group) =>
       planes.one.table.groups.get(group)?.reported?.some(({ instance }) => instance === id) === true,
+    (id, group) =>
+      Object.values(planes).some(({ table }) => table.instances.get(groupId(group))?.get(id)?.value.standIn),
   );
   const configHashOf = (group: string) => planes.one.table.groups.get(group)?.configHash;
   const software = softwareChecks({ story, models: machines, faults: scripted, configHashOf, exceptions });

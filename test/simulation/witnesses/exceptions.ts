@@ -31,8 +31,15 @@ export class Exceptions {
   readonly isOnRecord: (stack: string, group: string, id: string) => boolean;
   /** Whether a user's report that a member is unhealthy is on record. That member is not in service. */
   readonly isReported: (id: string, group: string) => boolean;
+  /** Whether an instance is on record as a stand-in, until it takes over a place. It holds back no refill, and is no step of a scale-in. */
+  readonly isStandIn: (id: string, group: string) => boolean;
 
-  constructor(isOnRecord: Exceptions['isOnRecord'], isReported: Exceptions['isReported']) {
+  constructor(
+    isOnRecord: Exceptions['isOnRecord'],
+    isReported: Exceptions['isReported'],
+    isStandIn: Exceptions['isStandIn'],
+  ) {
+    this.isStandIn = isStandIn;
     this.isReported = isReported;
     this.isOnRecord = isOnRecord;
   }
@@ -53,6 +60,7 @@ export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> =
     'Named silent cattle get stand-ins beyond the maximum size',
     'Each failing member gets one stand-in in another zone, beyond the maximum size',
   ],
+  isStandIn: ['Growth and refills count places', 'Due spares leave together'],
   overruled: ['If that takes longer than `Repair.Grace`, it counts as missing meanwhile'],
   refused: ['Cattle outside a quorum then get a stand-in beyond the maximum size'],
   drained: ['A member that is out of service for good blocks no repair and no scale-out'],

@@ -105,7 +105,13 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
       );
     // Cattle that EC2 refuses to terminate get a limited number of stand-ins.
     const refused = there.filter(({ id }) => slot === undefined && truth.exceptions.refused.has(id));
-    const live = there.length - Math.min(refused.length, Math.max(1, ...declared.map(mostUnavailable)));
+    // A launch for a place leaves out either the failed members or the stand-ins, which have passed this check themselves.
+    const placed = truth
+      .takingRoom(plane.stack, group, places)
+      .filter(({ id }) => !truth.exceptions.isStandIn(id, group));
+    const counted =
+      order?.kind === 'launch' && !order.standIn ? Math.min(there.length, placed.length) : there.length;
+    const live = counted - Math.min(refused.length, Math.max(1, ...declared.map(mostUnavailable)));
     const ceiling = Math.max(0, ...declared.map(highestCeiling));
     check(
       'ceiling',

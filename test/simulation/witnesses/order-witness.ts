@@ -459,7 +459,7 @@ const checkStep = (
   const properties = propertiesOf(table, group);
   if (tooMany.length === 0 || Object(properties).Scaling === undefined) return;
   const { scaledIn } = truth.exceptions;
-  for (const id of tooMany) scaledIn.add(id);
+  for (const id of tooMany) if (!truth.exceptions.isStandIn(id, group.id)) scaledIn.add(id);
   const there = truth.shown(stack, group.id, blindMs);
   for (const it of group.orders) if (it.kind === 'destroy' && it.blocked) scaledIn.delete(it.instance);
   const going = there.filter(
