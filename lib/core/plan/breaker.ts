@@ -1,5 +1,5 @@
 import type { Instant } from '../base/ids.js';
-import { instantOf, type Now, reached } from '../base/plan-clock.js';
+import { instantOf, type Now, reached, untimed } from '../base/plan-clock.js';
 import type { Breaker } from '../group/group-record.js';
 import { failedBeforeSilence } from '../member/apply-health.js';
 import type { Classified } from '../member/classify.js';
@@ -39,14 +39,14 @@ export const breakerState = (
   const proved = provedSize(before, members, desired, now);
   const { size } = proved;
   const threshold = breakerLimit(spec, size);
-  const places = new Map<string, Instant>();
   const fixed = fixedMembers(members, now);
-  for (const entry of members) {
-    const until = fixed.has(entry) ? undefined : (countsUntil(entry, now) ?? unansweredUntil(before, entry));
-    const place = entry.member.logicalId ?? entry.member.id;
-    if (until !== undefined) places.set(place, Math.max(until, places.get(place) ?? 0));
-  }
-  const ends = [...places.values()].sort((a, b) => (a > b ? -1 : Number(a < b)));
+  const counted = members.filter((entry) => !fixed.has(entry));
+  const answered = failureEnds(counted, (entry) => countsUntil(entry, now));
+  // No timer: `closesAt` sets it.
+  const isOpen = before.openSince !== undefined || !reached(untimed(now), answered[threshold] ?? 0);
+  const ends = isOpen
+    ? failureEnds(counted, (entry) => countsUntil(entry, now) ?? unansweredUntil(entry))
+    : answered;
   const closesAt = ends[threshold] ?? 0;
   const pace = Math.max(1, Math.floor(desired / 10));
   if (reached(now, closesAt)) return { breaker: {}, holding: false, pace, closesAt };
@@ -65,11 +65,23 @@ export const breakerState = (
   };
 };
 
+/** Until when each failed place counts, latest first. */
+const failureEnds = (
+  members: readonly Classified[],
+  untilOf: (entry: Classified) => Instant | undefined,
+): readonly Instant[] => {
+  const places = new Map<string, Instant>();
+  for (const entry of members) {
+    const until = untilOf(entry);
+    const place = entry.member.logicalId ?? entry.member.id;
+    if (until !== undefined) places.set(place, Math.max(until, places.get(place) ?? 0));
+  }
+  return [...places.values()].sort((a, b) => (a > b ? -1 : Number(a < b)));
+};
+
 /** A missing answer is no recovery, so it does not close the breaker at once. */
-const unansweredUntil = ({ openSince }: Breaker, { bucket, member }: Classified): Instant | undefined =>
-  openSince !== undefined && bucket === 'unknown' && failedBeforeSilence(member)
-    ? member.healthSince + BREAKER_WINDOW_MS
-    : undefined;
+const unansweredUntil = ({ bucket, member }: Classified): Instant | undefined =>
+  bucket === 'unknown' && failedBeforeSilence(member) ? member.healthSince + BREAKER_WINDOW_MS : undefined;
 
 /** The member has shut itself down, and EC2 confirms the stop. A runner that has finished has not failed. */
 export const isHalted = ({ member, bucket, finished }: Classified): boolean =>

@@ -42,6 +42,12 @@ describe('the breaker', () => {
     expect(isOpen(11, [...many(7, healthy), ...ill(4)])).toBe(true);
   });
 
+  it('counts a failed member that has fallen silent from the plan that trips it, but does not trip for it', () => {
+    const silent = unknown('i-s', SECOND, { sickSince: NOON - MINUTE });
+    expect(plan({ size: 3 }, [...ill(2), silent]).breaker.reason).toMatch(/^3 unhealthy/);
+    expect(isOpen(3, [healthy('i-h'), ...ill(1), silent])).toBe(false);
+  });
+
   it("counts a pet's slot once, however often it fails", () => {
     const openSince = (logicalId: string) =>
       plan({ pets: ['a', 'b', 'c'] }, [
