@@ -3,7 +3,7 @@ import type { GroupRecord } from '../group/group-record.js';
 import { terminatingInstances } from '../order.js';
 import { isRolling } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
-import type { InstanceRecord } from './instance.js';
+import { type InstanceRecord, isPresent } from './instance.js';
 import { isAdoptedAsIs, isOutdated } from './outdated.js';
 import { asideNow, outOfServiceNow, type SetAside } from './set-aside.js';
 import { type Standing, standingOf } from './standing.js';
@@ -17,6 +17,8 @@ export interface Classified extends Standing {
   readonly adoptedAsIs: boolean;
   /** The running rollout launched the member, and its health checks have not proved it yet. */
   readonly proving: boolean;
+  /** A rollout launched the member and has not proved it. That rollout still runs, or an outdated member is left to replace. */
+  readonly isSuccessor?: true;
   /** A user has protected the member from voluntary disruption. It is still repaired. */
   readonly protection?: SetAside;
   /** A user has asked for standby, which begins as soon as the budget allows it. */
@@ -36,6 +38,7 @@ export const classify = (
   const standbys = outOfServiceNow(group.aside, now);
   const { restartBefore, rolls = false, rollsSince } = group;
   const declared = { configHash: spec.configHash, restartBefore, rolls, rollsSince };
+  const hasOutdated = members.some((it) => isPresent(it) && !ordered.has(it.id) && isOutdated(it, declared));
   return oldestFirst(members).map((member) => {
     const proving = isRolling(rollout) && member.proving === rollout.id;
     const protection = protections.get(member.id);
@@ -58,6 +61,7 @@ export const classify = (
       outdated: isOutdated(member, declared),
       adoptedAsIs: isAdoptedAsIs(member, declared),
       proving,
+      ...(member.proving !== undefined && (proving || hasOutdated) && { isSuccessor: true as const }),
       ...(protection === undefined ? {} : { protection }),
       ...(standby === undefined ? {} : { standby }),
     });

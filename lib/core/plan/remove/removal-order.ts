@@ -51,8 +51,8 @@ const rankOf = (entry: Classified): (typeof RANKS)[number] => {
 };
 
 /** A rollout's booting member. It does not count as surplus, so its removal would save no healthy member. */
-export const isBootingForRollout = ({ member, bucket, outdated }: Classified): boolean =>
-  member.proving !== undefined && bucket === 'booting' && !outdated;
+export const isBootingForRollout = ({ isSuccessor, bucket, outdated }: Classified): boolean =>
+  isSuccessor === true && bucket === 'booting' && !outdated;
 
 /** Repeatedly takes the newest member of the fullest zone. `perZone` counts the members left in each zone. */
 const fromFullestZone = (entries: readonly Classified[], perZone: Map<string, number>): Classified[] => {

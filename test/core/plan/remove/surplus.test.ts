@@ -26,6 +26,19 @@ describe('a scale-in', () => {
     const members = [outdated, healthy('i-a'), booting('i-new', 1_000, { proving: rolloutOf().id })];
     expect(destroyed(plan({ size: 1 }, members))).toEqual(['i-old']);
   });
+
+  it.each([
+    ['succeeded', []],
+    ['paused', []],
+    ['stopped', [healthy('i-a')]],
+  ] as const)(
+    'removes the booting member of a %s rollout once no outdated member is left',
+    (status, others) => {
+      const rollout = rolloutOf({ status });
+      const members = [...others, booting('i-new', 1_000, { proving: rollout.id })];
+      expect(destroyed(plan({ size: others.length }, members, { rollout }))).toEqual(['i-new']);
+    },
+  );
 });
 
 describe('a member whose termination EC2 refuses', () => {
