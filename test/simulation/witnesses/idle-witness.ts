@@ -64,7 +64,9 @@ export const failedCattle = (
   const hasFailed = (it: InstanceSight): boolean => {
     const mayHaveOne = truth.exceptions.stoodBy.has(it.id);
     if (mayHaveOne && health.unknown.has(it.id)) return true;
-    const isSilent = it.checks.instance === 'insufficient-data' && health.unknown.has(it.id);
+    // For a member that was never healthy, `insufficient-data` is EC2's answer: after the grace, its launch has failed.
+    const isSilent =
+      it.checks.instance === 'insufficient-data' && health.unknown.has(it.id) && health.answered.has(it.id);
     // Reads that lag show a boot as that much longer, until a check has a verdict.
     const seemsToBoot =
       now() - it.launchedAt >= graceMs && health.unknown.has(it.id) && !health.answered.has(it.id);
