@@ -2,7 +2,9 @@ import { Aws, RemovalPolicy } from 'aws-cdk-lib';
 import type { IRepository } from 'aws-cdk-lib/aws-ecr';
 import {
   CfnInstanceProfile,
+  type IGrantable,
   type IManagedPolicy,
+  type IPrincipal,
   PermissionsBoundary,
   PolicyDocument,
   PolicyStatement,
@@ -69,9 +71,11 @@ export interface NodeRoleProps {
  * const nodes = new NodeRole(stack, 'WebNodes', { readsParameters: ['/shop/database-url'] });
  * new ControlPlane(stack, 'Holdfast', { nodeRoles: [nodes.role] });
  */
-export class NodeRole extends Construct {
+export class NodeRole extends Construct implements IGrantable {
   /** The IAM role. Grant it the permissions that your application needs. */
   readonly role: Role;
+  /** The principal that receives grants, as in `bucket.grantRead(nodes)`. */
+  readonly grantPrincipal: IPrincipal;
   /** The value for `IamInstanceProfile.Arn` in a group's `RunInstancesInput`. */
   readonly instanceProfileArn: string;
   /** The value for `IamInstanceProfile.Name` in a group's `RunInstancesInput`. */
@@ -102,6 +106,7 @@ export class NodeRole extends Construct {
       description: 'Nodes of Holdfast: the Systems Manager agent, and access to named parameters only',
       inlinePolicies: { Agent: this.#rights },
     });
+    this.grantPrincipal = this.role;
     this.role.applyRemovalPolicy(removalPolicy);
     if (props.permissionsBoundary) PermissionsBoundary.of(this).apply(props.permissionsBoundary);
     acknowledge(this.role, {

@@ -2,6 +2,7 @@ import { Annotations, RemovalPolicy } from 'aws-cdk-lib';
 import { Construct } from 'constructs';
 import type { GroupProperties } from '../../config/group-properties.js';
 import type { ControlPlane } from '../control-plane.js';
+import { type RootVolume, rootMapping } from '../group/root-volume.js';
 import { Group } from '../group.js';
 import type { ClusterRole } from '../iam/cluster-statements.js';
 import { NodeRole } from '../node-role.js';
@@ -39,6 +40,8 @@ export interface ClusterNodes {
    * @default the account's or the image's: 2 on Amazon Linux 2023, which lets every container get the credentials
    */
   readonly metadataHopLimit?: number;
+  /** The root volume. @default the image's */
+  readonly rootVolume?: RootVolume;
   /** Further properties of the group, such as `Updating` or `Scaling`. */
   readonly properties?: Partial<Omit<GroupProperties, 'Instance' | 'Flavor'>>;
 }
@@ -106,7 +109,8 @@ export class ClusterGroup extends Construct {
     });
     controlPlane.allowNodeRole(this.role);
     const type = nodes.instanceType ?? 't3.small';
-    const { metadataHopLimit: hops } = nodes;
+    const image = nodes.image ?? amazonLinuxFor(type);
+    const { metadataHopLimit: hops, rootVolume } = nodes;
     if (hops === undefined && (props.role === 'manager' || props.role === 'worker'))
       Annotations.of(this).addWarningV2(
         'holdfast:metadataHopLimit',
@@ -123,11 +127,12 @@ export class ClusterGroup extends Construct {
           Plugin: 'aws/ec2-instance',
           Properties: {
             RunInstancesInput: {
-              ImageId: nodes.image ?? amazonLinuxFor(type),
+              ImageId: image,
               InstanceType: type,
               SecurityGroupIds: [network.nodes.securityGroupId],
               IamInstanceProfile: { Arn: this.role.instanceProfileArn },
               ...(hops === undefined ? {} : { MetadataOptions: { HttpPutResponseHopLimit: hops } }),
+              ...(rootVolume && { BlockDeviceMappings: [rootMapping(this, rootVolume, [image])] }),
             },
             Subnets: network.subnetIds,
             Tags: { Name: groupId },

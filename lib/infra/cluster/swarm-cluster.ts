@@ -5,7 +5,9 @@ import { type IManagedPolicy, PermissionsBoundary } from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
 import { ControlPlane } from '../control-plane.js';
 import type { ControlPlaneProps } from '../control-plane-props.js';
+import type { RootVolume } from '../group/root-volume.js';
 import type { Group } from '../group.js';
+import type { NodeRole } from '../node-role.js';
 import { ClusterGroup, type ClusterNodes } from './cluster-group.js';
 import { ClusterNetwork, type ClusterNetworkProps } from './cluster-network.js';
 import { PublishedPorts } from './published-ports.js';
@@ -47,6 +49,8 @@ export interface SwarmClusterProps extends ClusterNetworkProps {
    * @default the account's or the image's, and a warning at synth
    */
   readonly metadataHopLimit?: number;
+  /** The root volume, for groups that set none. @default the image's */
+  readonly rootVolume?: RootVolume;
   /**
    * An existing control plane, or the options of a new one.
    * @default a new control plane, which is deleted with the cluster
@@ -86,6 +90,10 @@ export class SwarmCluster extends Construct {
   readonly managers: Group;
   /** The groups `<id>-<name>`, by their names in the option `workers`. */
   readonly workers: Readonly<Record<string, Group>>;
+  /** The managers' role. */
+  readonly managerRole: NodeRole;
+  /** The workers' roles, by their names in the option `workers`. */
+  readonly workerRoles: Readonly<Record<string, NodeRole>>;
   /** The load balancer, if `publish` names any ports. */
   readonly loadBalancer?: NetworkLoadBalancer;
 
@@ -108,12 +116,13 @@ export class SwarmCluster extends Construct {
     const workers = Object.entries(props.workers ?? {});
     const shared = { controlPlane: this.controlPlane, network: this.network, cluster: id };
     const hops = props.metadataHopLimit === undefined ? {} : { metadataHopLimit: props.metadataHopLimit };
+    const defaults = { ...hops, ...(props.rootVolume && { rootVolume: props.rootVolume }) };
     const first = new ClusterGroup(this, 'Managers', {
       ...shared,
       ...(workers.length === 0 ? targets : {}),
       groupId: `${id}-managers`,
       role: 'manager',
-      nodes: { ...hops, ...managers },
+      nodes: { ...defaults, ...managers },
       flavor: {
         Plugin: 'swarm/manager',
         Properties: {
@@ -123,24 +132,25 @@ export class SwarmCluster extends Construct {
       },
     });
     this.managers = first.group;
-    this.workers = Object.fromEntries(
-      workers.map(([name, { labels, ...nodes }]) => {
-        const made = new ClusterGroup(this, `Workers-${name}`, {
-          ...shared,
-          ...targets,
-          groupId: `${id}-${name}`,
-          role: 'worker',
-          nodes: { ...hops, ...nodes, properties: { Updating: { MaxSurge: 1 }, ...nodes.properties } },
-          flavor: {
-            Plugin: 'swarm/worker',
-            Properties: { Cluster: id, ...(labels ? { EngineLabels: labels } : {}) },
-          },
-        });
-        // Workers need running managers both to join the swarm and to be removed from it.
-        made.group.node.addDependency(first.group);
-        return [name, made.group];
-      }),
-    );
+    this.managerRole = first.role;
+    const groups = workers.map(([name, { labels, ...nodes }]) => {
+      const made = new ClusterGroup(this, `Workers-${name}`, {
+        ...shared,
+        ...targets,
+        groupId: `${id}-${name}`,
+        role: 'worker',
+        nodes: { ...defaults, ...nodes, properties: { Updating: { MaxSurge: 1 }, ...nodes.properties } },
+        flavor: {
+          Plugin: 'swarm/worker',
+          Properties: { Cluster: id, ...(labels ? { EngineLabels: labels } : {}) },
+        },
+      });
+      // Workers need running managers both to join the swarm and to be removed from it.
+      made.group.node.addDependency(first.group);
+      return [name, made] as const;
+    });
+    this.workers = Object.fromEntries(groups.map(([name, { group }]) => [name, group]));
+    this.workerRoles = Object.fromEntries(groups.map(([name, { role }]) => [name, role]));
     if (props.permissionsBoundary) PermissionsBoundary.of(this).apply(props.permissionsBoundary);
     if (this.loadBalancer)
       new CfnOutput(this, 'Address', {
