@@ -4,7 +4,14 @@ import { type Path, pathText } from '../core/text/issue-path.js';
 import type { Mistake } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
 import { MAX_DEPTH } from './limits.js';
-import { examineGroup } from './parse-group.js';
+import { examineGroup, type GroupOutcome } from './parse-group.js';
+import {
+  BASIC_SAMPLES,
+  LONGEST_LIST,
+  type Samples,
+  type Unresolved,
+  variedSamples,
+} from './token-samples.js';
 
 /** A group that is declared in code. */
 export interface DeclaredGroup {
@@ -12,135 +19,134 @@ export interface DeclaredGroup {
   readonly properties: unknown;
 }
 
-/**
- * Validates a group with unresolved values, such as the ID of a subnet that does not exist yet. Those values are
- * assumed to be valid, and everything else is checked as in a document.
- */
-export const declaredMistakes = (
-  group: DeclaredGroup,
-  flavors: FlavorRegistry,
-  isUnknown: (value: unknown) => boolean,
-): readonly string[] => {
-  // An unresolved logical ID may be an address or a name, and a group cannot mix the two.
-  const [first = [], second = []] = ORDERS.map((samples) => mistakesWith(samples, group, flavors, isUnknown));
-  return first.length === 0 || second.length === 0 ? [] : first;
-};
+/** The literal parts of an unresolved value, or `undefined` for a known one. */
+type LiteralParts = (value: unknown) => Unresolved['literals'] | undefined;
 
-const mistakesWith = (
-  samples: Samples,
+/**
+ * Validates a group with unresolved values, such as the ID of a subnet that does not exist yet. It tries samples for
+ * them, and reports only the errors and warnings that every sample causes.
+ */
+export const checkDeclared = (
   { id, properties }: DeclaredGroup,
   flavors: FlavorRegistry,
-  isUnknown: (value: unknown) => boolean,
-): readonly string[] => {
+  literalParts: LiteralParts,
+): { readonly mistakes: readonly string[]; readonly warnings: readonly string[] } => {
   const unknown: Unknown[] = [];
-  const found = find(properties, isUnknown, [], unknown);
-  const examine = (): readonly Mistake[] => {
-    const outcome = examineGroup(id, standIn(found, unknown, samples), flavors);
-    return outcome.ok
-      ? []
-      : [...outcome.idMistakes.map((message) => ({ path: ['ID'], message })), ...outcome.mistakes];
+  const found = find(properties, literalParts, [], unknown);
+  const outcomes = new Map<string, GroupOutcome>();
+  const examine = (values: readonly Json[]): GroupOutcome => {
+    const key = JSON.stringify(values);
+    const chosen = new Map(unknown.map((it, index) => [it, values[index]]));
+    const outcome = outcomes.get(key) ?? examineGroup(id, standIn(found, chosen), flavors);
+    outcomes.set(key, outcome);
+    return outcome;
   };
+  const { Allocation, Scaling } = Object(found);
+  const varied = variedSamples([Allocation?.Size, Scaling?.Min, Scaling?.Max].filter(Number.isInteger));
+  const mistakes = common([...BASIC_SAMPLES, ...varied], (samples) =>
+    trial(samples, unknown, examine).mistakes.map(({ path, message }) =>
+      issueText({ path: placeOf(id, path), message }),
+    ),
+  );
+  return { mistakes, warnings: common(varied, (samples) => trial(samples, unknown, examine).warnings) };
+};
+
+/** The messages that every trial with a result has. A script that is always too long counts, although its length varies. */
+const common = (
+  trials: readonly Samples[],
+  messagesOf: (samples: Samples) => readonly string[] | undefined,
+): readonly string[] => {
+  const gist = (message: string) => message.replace(/(?<=bytes, not )\d+/, '');
+  let kept: readonly string[] | undefined;
+  for (const samples of trials) {
+    const messages = messagesOf(samples);
+    if (messages === undefined) continue;
+    const gists = new Set(messages.map(gist));
+    kept = (kept ?? messages).filter((it) => gists.has(gist(it)));
+    if (kept.length === 0) break;
+  }
+  return [...new Set(kept)];
+};
+
+/** Advances each unresolved value to a sample that its schema accepts. Only a valid group has `warnings`. */
+const trial = (
+  samples: Samples,
+  unknown: readonly Unknown[],
+  examine: (values: readonly Json[]) => GroupOutcome,
+): { readonly mistakes: readonly Mistake[]; readonly warnings?: readonly string[] } => {
+  const searches = unknown.map((it): Search => ({ path: it.path, left: candidatesOf(it, samples) }));
   for (;;) {
-    const mistakes = examine();
-    const about = (it: Unknown) => mistakes.filter(({ path }) => isWithin(path, it.path));
-    for (const it of unknown) it.always = it.always === undefined ? about(it) : inBoth(it.always, about(it));
-    const doubted = unknown.filter((it) => it.tries < MOST_TRIES && about(it).length > 0);
-    for (const it of doubted) it.tries += 1;
+    const outcome = examine(searches.map(({ left }) => left[0] ?? null));
+    if (outcome.ok) return { mistakes: [], warnings: outcome.warnings };
+    const mistakes = [
+      ...outcome.idMistakes.map((message) => ({ path: ['ID'], message })),
+      ...outcome.mistakes,
+    ];
+    const about = (it: Search) => mistakes.filter(({ path }) => isWithin(path, it.path));
+    for (const it of searches) it.always = it.always === undefined ? about(it) : inBoth(it.always, about(it));
+    const doubted = searches.filter((it) => it.left.length > 1 && about(it).length > 0);
+    for (const it of doubted) it.left.shift();
     if (doubted.length > 0) continue;
     const beside = mistakes.filter(({ path }) => !unknown.some((it) => isWithin(path, it.path)));
-    return [...beside, ...unknown.flatMap(({ always = [] }) => always)].map(({ path, message }) =>
-      issueText({ path: placeOf(id, path), message }),
-    );
+    return { mistakes: [...beside, ...searches.flatMap(({ always = [] }) => always)] };
   }
 };
 
-/** An unresolved value, with the number of samples that its schema has rejected. */
-interface Unknown {
+interface Unknown extends Unresolved {
   readonly path: Path;
-  readonly number: number;
   readonly isList: boolean;
-  tries: number;
-  /** The errors that every sample caused, which therefore do not depend on the value. */
-  always: readonly Mistake[] | undefined;
 }
 
-type Samples = (number: number) => readonly Json[];
+interface Search {
+  readonly path: Path;
+  /** The current sample, followed by those not tried yet. */
+  readonly left: Json[];
+  /** The errors that every sample caused, which therefore do not depend on the value. */
+  always?: readonly Mistake[];
+}
 
-const textOf = (number: number): string => `text-${number}`;
-const addressOf = (number: number): string => `10.0.${Math.floor(number / 200)}.${(number % 200) + 10}`;
-const othersOf: Samples = (number) => [
-  `subnet-${number}`,
-  `sg-${number}`,
-  `ami-${number}`,
-  `t${number}.small`,
-  `arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/t${number}/0`,
-  `snap-${number}`,
-  '1h',
-  '50%',
-  3,
-  1,
-  true,
-];
+const candidatesOf = (value: Unknown, samples: Samples): Json[] => {
+  if (!value.isList) return [...samples.of(value)];
+  const items = Array.from({ length: samples.listLength }, (_, offset) =>
+    samples.of({ ...value, number: value.number + offset }),
+  );
+  return samples.of(value).map((_, index) => items.map((item) => item[index] ?? null));
+};
 
-/**
- * Sample values for an unresolved value; the first that its schema accepts is used. Each unresolved value gets distinct
- * samples.
- */
-const ORDERS: readonly [Samples, Samples] = [
-  (number) => [addressOf(number), textOf(number), ...othersOf(number)],
-  (number) => [textOf(number), addressOf(number), ...othersOf(number)],
-];
-
-const MOST_TRIES = othersOf(0).length + 1;
-
-/** The assumed length of an unresolved list. */
-const LIST_LENGTH = 3;
-
-const find = (
-  value: unknown,
-  isUnknown: (value: unknown) => boolean,
-  path: Path,
-  unknown: Unknown[],
-): unknown => {
-  if (isUnknown(value)) {
+const find = (value: unknown, literalParts: LiteralParts, path: Path, unknown: Unknown[]): unknown => {
+  const literals = literalParts(value);
+  if (literals !== undefined) {
     const place = {
       path,
-      number: unknown.length * LIST_LENGTH,
+      number: unknown.length * LONGEST_LIST,
       isList: Array.isArray(value),
-      tries: 0,
-      always: undefined,
+      literals,
     };
     unknown.push(place);
     return place;
   }
   if (path.length > MAX_DEPTH) return value;
   if (Array.isArray(value)) {
-    return value.map((item: unknown, index) => find(item, isUnknown, [...path, index], unknown));
+    return value.map((item: unknown, index) => find(item, literalParts, [...path, index], unknown));
   }
   if (!isPlain(value)) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, find(item, isUnknown, [...path, key], unknown)]),
+    Object.entries(value).map(([key, item]) => [key, find(item, literalParts, [...path, key], unknown)]),
   );
 };
 
-const standIn = (value: unknown, unknown: readonly Unknown[], samples: Samples): unknown => {
-  const place = unknown.find((it) => it === value);
-  if (place !== undefined) {
-    const one = (offset: number) => samples(place.number + offset)[place.tries] ?? null;
-    return place.isList ? Array.from({ length: LIST_LENGTH }, (_, offset) => one(offset)) : one(0);
-  }
-  if (Array.isArray(value)) return value.map((item) => standIn(item, unknown, samples));
+const standIn = (value: unknown, chosen: ReadonlyMap<unknown, unknown>): unknown => {
+  if (chosen.has(value)) return chosen.get(value);
+  if (Array.isArray(value)) return value.map((item) => standIn(item, chosen));
   if (!isPlain(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, standIn(item, unknown, samples)]),
-  );
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, standIn(item, chosen)]));
 };
 
 /**
  * Other objects, such as constructs, are no part of a document and may refer to themselves. A plain object may have the
  * `Object.prototype` of another realm, as a result of `structuredClone` has under Jest.
  */
-const isPlain = (value: unknown): value is Readonly<Record<string, unknown>> =>
+export const isPlain = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' &&
   value !== null &&
   Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;

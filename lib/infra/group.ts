@@ -1,13 +1,13 @@
-import { CustomResource, Duration, RemovalPolicy, Stack, Token } from 'aws-cdk-lib';
+import { CfnResource, CustomResource, Duration, Lazy, RemovalPolicy, Stack } from 'aws-cdk-lib';
 import { Construct } from 'constructs';
-import { declaredMistakes } from '../config/check-declared.js';
 import type { GroupProperties, PluginGroupProperties } from '../config/group-properties.js';
 import { matchesId } from '../core/base/id-pattern.js';
-import { flavorRegistry } from '../flavors/index.js';
 import type { ControlPlane } from './control-plane.js';
 import { GroupResource } from './functions/group-resource.js';
+import { groupCheck } from './group/group-check.js';
+import { LateProperties } from './group/late-properties.js';
+import { orderGroup } from './group/order-group.js';
 import { type Team, teamName } from './teams.js';
-import { warnOfObstacles } from './warn-of-obstacles.js';
 
 /** The options of a `Group` on EC2. */
 export interface GroupProps {
@@ -67,7 +67,8 @@ const BEYOND_WAIT = Duration.minutes(3);
 /**
  * A group declared in a CDK app. Creating or updating the construct commits the group, and a rollback undoes what the
  * update committed. An existing group with the same ID is taken over, and is kept if that fails. Shrinking a group
- * beyond its budget needs `"Allow": ["shrink"]`.
+ * beyond its budget needs `"Allow": ["shrink"]`. The group waits for the grants of its `NodeRole`, unless they depend on
+ * the group.
  *
  * @example
  * import type { Stack } from 'aws-cdk-lib';
@@ -98,18 +99,10 @@ export class Group extends Construct {
     this.groupId = props.groupId ?? id;
     this.#controlPlane = controlPlane;
     const waits = props.waitTimeout ?? LONGEST_WAIT;
-    this.node.addValidation({
-      validate: () => [
-        ...declaredMistakes({ id: this.groupId, properties }, flavorRegistry(), (it) =>
-          Token.isUnresolved(it),
-        ),
-        ...timeoutMistakes(waits),
-        ...teamMistakes(this.groupId, props),
-        ...this.#again(),
-      ],
-    });
-    warnOfObstacles(this, this.groupId, properties, controlPlane.nodeRole);
-    const provider = GroupResource.in(Stack.of(this), controlPlane, props.team);
+    const check = groupCheck(this, this.groupId, properties, controlPlane.nodeRole);
+    const writer = properties instanceof LateProperties ? properties.writer : undefined;
+    const stack = Stack.of(this);
+    const provider = GroupResource.in(stack, controlPlane, props.team);
     const destroys = removalPolicy === RemovalPolicy.DESTROY;
     if (destroys && props.team === undefined) provider.allowDestroy();
     const resource = new CustomResource(this, 'Resource', {
@@ -118,7 +111,9 @@ export class Group extends Construct {
       serviceTimeout: Duration.seconds(Math.min(waits.plus(BEYOND_WAIT).toSeconds(), MOST_SECONDS)),
       properties: {
         GroupId: this.groupId,
-        Properties: Stack.of(this).toJsonString(properties),
+        Properties: writer
+          ? Lazy.uncachedString({ produce: () => stack.toJsonString(writer.properties()) })
+          : stack.toJsonString(properties),
         Wait: String(props.wait ?? false),
         TimeoutSeconds: String(waits.toSeconds()),
         OnDelete: destroys ? 'destroy' : 'free',
@@ -127,6 +122,24 @@ export class Group extends Construct {
     });
     // The control plane must be complete before the commit, and must still exist when the group is deleted.
     resource.node.addDependency(controlPlane, provider);
+    this.node.addValidation({
+      validate: () => {
+        const mistakes = [
+          ...check(),
+          ...timeoutMistakes(waits),
+          ...teamMistakes(this.groupId, props),
+          ...this.#again(),
+        ];
+        const { defaultChild } = resource.node;
+        if (mistakes.length === 0 && CfnResource.isCfnResource(defaultChild))
+          orderGroup(
+            defaultChild,
+            writer?.prerequisites() ??
+              (usesDefaultRole(properties) ? { defaultRole: controlPlane.nodeRole } : {}),
+          );
+        return mistakes;
+      },
+    });
   }
 
   /** Reports other constructs that declare the same group. */
@@ -138,6 +151,11 @@ export class Group extends Construct {
     return others.map((it) => `groups.${this.groupId}: is declared at ${it.node.path} as well`);
   }
 }
+
+const usesDefaultRole = (properties: unknown): boolean => {
+  const input = Object(properties).Instance?.Properties?.RunInstancesInput;
+  return Boolean(input) && !input.IamInstanceProfile && !input.LaunchTemplate;
+};
 
 const teamMistakes = (id: string, { team, removalPolicy }: Omit<GroupProps, 'properties'>): string[] => {
   if (team === undefined) return [];

@@ -1,21 +1,20 @@
 import { Annotations, CfnDynamicReference, CfnParameter, Reference, Stack, Tokenization } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { bootObstacles } from '../config/ec2/boot-obstacles.js';
-import { flavorRegistry } from '../flavors/index.js';
-import type { NodeRole } from './node-role.js';
+import { type BootObstacle, bootObstacles } from '../../config/ec2/boot-obstacles.js';
+import { flavorRegistry } from '../../flavors/index.js';
+import type { NodeRole } from '../node-role.js';
 
 const WARNING_IDS = { role: 'holdfast:defaultRole', image: 'holdfast:defaultImage' } as const;
 
-/** Warns if a group's role or image keeps its instances from working. The properties have not been validated yet. */
-export function warnOfObstacles(
+/** Finds a role or an image that keeps a group's instances from working. The properties need not be valid. */
+export function obstaclesOf(
   scope: Construct,
-  id: string,
   properties: unknown,
   defaultRole: NodeRole,
-): void {
+): readonly BootObstacle[] {
   const { Instance, Flavor } = Object(properties);
   const input = Instance?.Properties?.RunInstancesInput;
-  if (typeof input !== 'object' || input === null || Tokenization.isResolvable(input)) return;
+  if (typeof input !== 'object' || input === null || Tokenization.isResolvable(input)) return [];
   const { Arn, Name } = input.IamInstanceProfile ?? {};
   const isDefault = Arn === defaultRole.instanceProfileArn || Name === defaultRole.instanceProfileName;
   const RunInstancesInput = {
@@ -27,7 +26,12 @@ export function warnOfObstacles(
     Flavor,
     Instance: { ...Instance, Properties: { ...Instance.Properties, RunInstancesInput } },
   };
-  for (const { kind, message } of bootObstacles(known, flavorRegistry()))
+  return bootObstacles(known, flavorRegistry());
+}
+
+/** Adds a warning for each obstacle. */
+export function warnOfObstacles(scope: Construct, id: string, obstacles: readonly BootObstacle[]): void {
+  for (const { kind, message } of obstacles)
     Annotations.of(scope).addWarningV2(
       WARNING_IDS[kind],
       `the nodes of group "${id}" cannot start: ${message}`,

@@ -1,0 +1,88 @@
+import type { Json } from '../core/base/json.js';
+
+/** A value that only the deployment knows. */
+export interface Unresolved {
+  /** Distinguishes its samples from those of other values. */
+  readonly number: number;
+  /** The literal parts before, between and after the tokens of a text. Empty for other types. */
+  readonly literals: readonly string[];
+}
+
+/** One set of assumptions about a group's unresolved values. */
+export interface Samples {
+  /** Candidates for a value. The first that its schema accepts is used. */
+  readonly of: (value: Unresolved) => readonly Json[];
+  /** The length of an unresolved list. */
+  readonly listLength: number;
+}
+
+/** A list may have at most five target groups, and a quorum needs an odd number of logical IDs. */
+export const LONGEST_LIST = 5;
+
+const textOf = (number: number): string => `text-${number}`;
+const addressOf = (number: number): string => `10.0.${Math.floor(number / 200)}.${(number % 200) + 10}`;
+const idsOf = (number: number): readonly string[] => [
+  `subnet-${number}`,
+  `sg-${number}`,
+  `ami-${number}`,
+  `t${number}.small`,
+  `arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/t${number}/0`,
+  `snap-${number}`,
+];
+const AMOUNTS = ['1h', '50%', 3, 1, true];
+
+/**
+ * The samples that find errors. An unresolved logical ID may be an address or a name, and a group cannot mix the two.
+ * Add none here: a further sample reaches further rules, and could fail the synth of an unchanged app.
+ */
+export const BASIC_SAMPLES: readonly Samples[] = [
+  { of: ({ number }) => [addressOf(number), textOf(number), ...idsOf(number), ...AMOUNTS], listLength: 3 },
+  { of: ({ number }) => [textOf(number), addressOf(number), ...idsOf(number), ...AMOUNTS], listLength: 3 },
+];
+
+const SHEBANG = '#!/bin/sh';
+const SMALL = ['1s', '1m', '10m', '1%', 0, 1, false];
+const LARGE = ['720h', '12h', '2h', '100%', 1000, 99];
+
+const rareTextsOf = (number: number): readonly string[] => [
+  `https://sqs.eu-west-1.amazonaws.com/123456789012/q${number}`,
+  `arn:aws:lambda:eu-west-1:123456789012:function:f${number}`,
+  `arn:aws:iam::123456789012:instance-profile/p${number}`,
+  `lt-${number}`,
+  `eni-${number}`,
+  `/path-${number}`,
+  '1',
+  'UTC',
+  '0 3 * * *',
+];
+
+/** Fills in the tokens of a text. A token at the start of a text may complete a script's first line. */
+const withLiterals = ({ number, literals }: Unresolved, isScript: boolean): readonly string[] => {
+  const [first = '', ...rest] = literals;
+  if (isScript && SHEBANG.startsWith(first)) return [`${SHEBANG}${rest.join(`token-${number}`)}`];
+  return literals.join('') === '' ? [] : [literals.join(`token-${number}`)];
+};
+
+/**
+ * Samples that differ in each way that matters to a rule between keys. They find warnings, and show which errors depend
+ * on a sample.
+ * @param sizes the group's literal sizes, since an unresolved size may have to lie between two of them.
+ */
+export const variedSamples = (sizes: readonly number[]): readonly Samples[] =>
+  [[], LARGE, SMALL, ...sizes.map((size) => [size])].flatMap((amounts) =>
+    (['address', 'name', 'script'] as const).flatMap((kind) =>
+      [3, 1, LONGEST_LIST].map(
+        (listLength): Samples => ({
+          listLength,
+          of: (value) => [
+            ...withLiterals(value, kind === 'script'),
+            ...(kind === 'address' ? [addressOf, textOf] : [textOf, addressOf]).map((of) => of(value.number)),
+            ...idsOf(value.number),
+            ...amounts,
+            ...AMOUNTS,
+            ...rareTextsOf(value.number),
+          ],
+        }),
+      ),
+    ),
+  );

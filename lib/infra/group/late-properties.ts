@@ -1,0 +1,28 @@
+import type { Construct } from 'constructs';
+import type { GroupProperties } from '../../config/group-properties.js';
+import type { NodeRole } from '../node-role.js';
+import type { Prerequisites } from './order-group.js';
+
+/** A construct that writes a `Group`, and collects its properties until synth. */
+interface GroupWriter {
+  /** The construct that receives the group's warnings. */
+  readonly owner: Construct;
+  /** A role that cannot read a cluster's parameters. */
+  readonly plainRole: NodeRole;
+  properties(): unknown;
+  prerequisites(): Prerequisites;
+}
+
+/** Properties that are complete only at synth. `Group` validates them then, whereas it skips a `Lazy`. */
+export class LateProperties {
+  readonly writer: GroupWriter;
+
+  constructor(writer: GroupWriter) {
+    this.writer = writer;
+  }
+
+  /** Passes for the properties, as a token does for a string, so that `GroupProps` needs no internal option. */
+  asProperties(): GroupProperties {
+    return Object(this);
+  }
+}

@@ -1,0 +1,72 @@
+import { Annotations, type CfnResource } from 'aws-cdk-lib';
+import { Dependable, type IDependable } from 'constructs';
+import { NodeRole } from '../node-role.js';
+import { containersOf, TemplateGraph } from './template-graph.js';
+
+/** What instances need when they boot, besides the roles that the group's properties name. */
+export interface Prerequisites {
+  /** The role of instances whose properties name none. */
+  readonly defaultRole?: NodeRole;
+  readonly constructs?: readonly IDependable[];
+  /** The group waits for every rule that names one of these. */
+  readonly securityGroupIds?: readonly string[];
+}
+
+/**
+ * Makes a group's resource depend on its role, the policies that name that role, and its other prerequisites. It leaves
+ * out each one that would form a cycle, so it must run during validation. A reference to another top-level stack
+ * already orders the two stacks.
+ */
+export function orderGroup(group: CfnResource, needs: Prerequisites): void {
+  const graph = new TemplateGraph(group);
+  const roles = [...namedRoles(graph, group), ...(needs.defaultRole ? [needs.defaultRole] : [])];
+  const parts = new Set(
+    [...roles, ...(needs.constructs ?? [])]
+      .flatMap((it) => Dependable.of(it).dependencyRoots)
+      .flatMap((it) => it.node.findAll()),
+  );
+  const roleNames = roles.flatMap(({ role }) => [role.roleName, role.roleArn]);
+  const isWanted = (it: CfnResource) =>
+    parts.has(it) ||
+    (it.cfnResourceType.endsWith('Policy') && graph.names(it, roleNames)) ||
+    (it.cfnResourceType.startsWith('AWS::EC2::SecurityGroup') &&
+      graph.names(it, needs.securityGroupIds ?? []));
+  const containers = containersOf(group);
+  const existing = new Set(containers.flatMap((it) => graph.predecessors(it)));
+  for (const wanted of graph.resources.filter((it) => !existing.has(it) && isWanted(it))) {
+    // Resources of different nested stacks are ordered in the innermost template that contains both.
+    const earlier = containersOf(wanted).find(({ stack }) => containers.some((it) => it.stack === stack));
+    const later = containers.find(({ stack }) => stack === earlier?.stack);
+    if (!earlier || !later || existing.has(earlier) || !existsWith(graph, earlier, later)) continue;
+    if (!graph.follows(earlier, later)) later.addResourceDependency(earlier);
+    else if (wanted.cfnResourceType === 'AWS::IAM::Policy')
+      Annotations.of(group).addInfoV2(
+        'holdfast:lateGrants',
+        `the first instances boot without the grants of ${wanted.node.path}, because that policy depends on their group: move the grants that they need at boot to a separate Policy`,
+      );
+  }
+}
+
+/** A dependency on a resource that a condition may omit is an error (cfn-lint, E3005). */
+function existsWith(graph: TemplateGraph, resource: CfnResource, dependent: CfnResource): boolean {
+  const rendered = graph.rendered(resource);
+  return (
+    rendered !== undefined && [undefined, graph.rendered(dependent)?.Condition].includes(rendered.Condition)
+  );
+}
+
+const ROLE_CARRIERS = ['AWS::EC2::LaunchTemplate', 'AWS::IAM::InstanceProfile'];
+
+/** The roles that a group names, directly or through a launch template or an instance profile. */
+function namedRoles(graph: TemplateGraph, group: CfnResource): readonly NodeRole[] {
+  const sources = new Set([group]);
+  for (const source of sources)
+    for (const next of graph.references(source))
+      if (ROLE_CARRIERS.includes(next.cfnResourceType)) sources.add(next);
+  return group.node.root.node
+    .findAll()
+    .filter((it) => it instanceof NodeRole)
+    .filter(({ instanceProfileArn, instanceProfileName, role }) =>
+      [...sources].some((it) => graph.names(it, [instanceProfileArn, instanceProfileName, role.roleName])),
+    );
+}
