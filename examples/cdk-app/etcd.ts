@@ -51,7 +51,7 @@ class Etcd extends Stack {
       // Deleting the stack terminates the instances. The volumes stay.
       removalPolicy: RemovalPolicy.DESTROY,
     });
-    group.node.addDependency(vpc.internetConnectivityEstablished, members, role);
+    group.node.addDependency(vpc.selectSubnets().internetConnectivityEstablished, members);
   }
 }
 

@@ -34,6 +34,7 @@ class Web extends Stack {
         treatMissingData: TreatMissingData.NOT_BREACHING,
       });
 
+    const subnets = vpc.selectSubnets();
     const group = new Group(this, 'site', {
       controlPlane: new ControlPlane(this, 'Holdfast', { name: id }),
       properties: {
@@ -46,7 +47,7 @@ class Web extends Stack {
               InstanceType: 't3.small',
               SecurityGroupIds: [servers.securityGroupId],
             },
-            Subnets: vpc.privateSubnets.map((it) => it.subnetId),
+            Subnets: subnets.subnetIds,
             TargetGroupARNs: [targets.targetGroupArn],
           },
         },
@@ -71,7 +72,7 @@ class Web extends Stack {
       removalPolicy: RemovalPolicy.DESTROY,
     });
     // An instance becomes healthy only once it can install nginx and the load balancer checks it.
-    group.node.addDependency(vpc.internetConnectivityEstablished, balancer, listener, servers);
+    group.node.addDependency(subnets.internetConnectivityEstablished, balancer, listener, servers);
 
     new CfnOutput(this, 'Address', { value: `http://${balancer.loadBalancerDnsName}` });
   }
