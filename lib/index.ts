@@ -8,8 +8,11 @@ export { PublishedPorts, type PublishedPortsProps } from './infra/cluster/publis
 export { SwarmCluster, type SwarmClusterProps, type SwarmWorkers } from './infra/cluster/swarm-cluster.js';
 export { ControlPlane } from './infra/control-plane.js';
 export type { ControlPlaneProps } from './infra/control-plane-props.js';
+export type { InstanceGroupProps } from './infra/group/instance-group-props.js';
+export type { RootVolume } from './infra/group/root-volume.js';
 export { Group, type GroupProps, type PluginGroupProps } from './infra/group.js';
 export type { ClusterRole, NodeCluster } from './infra/iam/cluster-statements.js';
+export { InstanceGroup } from './infra/instance-group.js';
 export { NodeRole, type NodeRoleProps } from './infra/node-role.js';
 export type { Signers } from './infra/signers.js';
 export type { Team } from './infra/teams.js';

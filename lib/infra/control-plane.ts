@@ -222,6 +222,15 @@ export class ControlPlane extends Construct {
     this.#shareSecretsKey([nodes.role]);
   }
 
+  /**
+   * Allows the role of an `InstanceGroup`. Call it when the app's dependencies are final.
+   * @internal
+   */
+  allowGroupRole(nodes: NodeRole, group: Construct): void {
+    this.#reconcile.allowGroupRole(nodes, group);
+    this.#shareSecretsKey([nodes.role]);
+  }
+
   /** Allows a principal to call every read-only method. */
   grantRead(grantee: IGrantable): Grant {
     return this.#api.grant(grantee, 'read');

@@ -1,5 +1,5 @@
 import { Aws, Stack } from 'aws-cdk-lib';
-import { type IRole, Policy, PolicyStatement } from 'aws-cdk-lib/aws-iam';
+import { type IRole, Policy, type PolicyProps, PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { IKey } from 'aws-cdk-lib/aws-kms';
 import { EventSourceMapping, type Function as LambdaFunction, RecursiveLoop } from 'aws-cdk-lib/aws-lambda';
 import { Construct } from 'constructs';
@@ -155,11 +155,31 @@ export class Reconcile extends Construct {
    */
   allowNodeRole(nodes: NodeRole): void {
     if (Stack.of(nodes) === Stack.of(this)) this.#passing.addResources(nodes.role.roleArn);
-    else if (this.#passer !== undefined)
-      new Policy(nodes, `PassedBy${this.node.addr}`, {
-        roles: [this.#passer],
-        statements: [passRole([nodes.role])],
-      });
+    else this.#passSeparately(nodes, nodes);
+  }
+
+  /**
+   * Allows a group's role once the app is complete. Every group follows the shared policy, so that policy cannot name a
+   * role that may depend on a group. Other roles do use it, because a role's inline policies share 10,240 characters.
+   */
+  allowGroupRole(nodes: NodeRole, group: Construct): void {
+    if (this.#passing.resources.includes(nodes.role.roleArn)) return;
+    const hasDependency = nodes.role.node.scopes.some(
+      (it) => !this.node.scopes.includes(it) && it.node.dependencies.length > 0,
+    );
+    if (Stack.of(nodes) === Stack.of(this) && !hasDependency) this.allowNodeRole(nodes);
+    else {
+      // The group's stack already depends on those of the role and the control plane.
+      const scope = Stack.of(nodes) === Stack.of(group) ? nodes : group;
+      // The default name is the logical ID, which two stacks can share.
+      this.#passSeparately(nodes, scope, { policyName: `Pass${scope.node.addr}` });
+    }
+  }
+
+  #passSeparately(nodes: NodeRole, scope: Construct, props: PolicyProps = {}): void {
+    const id = `PassedBy${this.node.addr}`;
+    if (this.#passer === undefined || [nodes, scope].some((it) => it.node.tryFindChild(id))) return;
+    new Policy(scope, id, { ...props, roles: [this.#passer], statements: [passRole([nodes.role])] });
   }
 }
 

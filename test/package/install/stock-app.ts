@@ -2,8 +2,11 @@
 export const STOCK_APP_FILES: Readonly<Record<string, string>> = {
   'lib/shop-stack.ts': `
 import { Stack, type StackProps } from 'aws-cdk-lib';
+import { InstanceType, MachineImage, Port } from 'aws-cdk-lib/aws-ec2';
+import { ApplicationLoadBalancer } from 'aws-cdk-lib/aws-elasticloadbalancingv2';
+import { Bucket } from 'aws-cdk-lib/aws-s3';
 import type { Construct } from 'constructs';
-import { ControlPlane, Group, type GroupProperties, SwarmCluster } from 'holdfast';
+import { ControlPlane, Group, type GroupProperties, InstanceGroup, SwarmCluster } from 'holdfast';
 
 export class ShopStack extends Stack {
   constructor(scope: Construct, id: string, props?: StackProps) {
@@ -20,15 +23,35 @@ export class ShopStack extends Stack {
     };
     // Under Jest, the copy belongs to another realm.
     new Group(this, 'web', { controlPlane, properties: structuredClone(properties) });
+
+    const { vpc } = network;
+    const site = new InstanceGroup(this, 'site', {
+      controlPlane,
+      vpc,
+      instanceType: new InstanceType('t3.small'),
+      machineImage: MachineImage.latestAmazonLinux2023(),
+      size: 2,
+      detailedMonitoring: true,
+      properties: structuredClone({ Scaling: { Min: 2, Max: 10, Track: [{ CPU: 60 }] } }),
+    });
+    site.userData.addCommands('dnf install -y nginx');
+    new Bucket(this, 'Media').grantRead(site);
+    network.nodes.connections.allowFrom(site, Port.tcp(8080));
+    const listener = new ApplicationLoadBalancer(this, 'Balancer', { vpc }).addListener('Http', { port: 80 });
+    listener.addTargets('Site', { port: 80, targets: [site] });
   }
 }`,
   'test/shop.test.ts': `
 import { App } from 'aws-cdk-lib';
-import { Template } from 'aws-cdk-lib/assertions';
+import { Match, Template } from 'aws-cdk-lib/assertions';
 import { ShopStack } from '../lib/shop-stack';
 
-test('has one control plane', () => {
-  Template.fromStack(new ShopStack(new App(), 'Shop')).resourceCountIs('AWS::DynamoDB::Table', 1);
+test('has one control plane, and a group that waits for its grants', () => {
+  const template = Template.fromStack(new ShopStack(new App(), 'Shop'));
+  template.resourceCountIs('AWS::DynamoDB::Table', 1);
+  template.hasResource('Custom::HoldfastGroup', {
+    DependsOn: Match.arrayWith([Match.stringLikeRegexp('siteRoleDefaultPolicy')]),
+  });
 });`,
   'test/flavor.test.ts': `
 import { contract, flavor } from 'holdfast/plugin';

@@ -1,0 +1,113 @@
+import { Token } from 'aws-cdk-lib';
+import type { GroupProperties } from '../../config/group-properties.js';
+import { flavorRegistry } from '../../flavors/index.js';
+import type { InstanceGroupProps } from './instance-group-props.js';
+import { type DeepPartial, mergeProperties } from './merge-properties.js';
+import { publicAlias } from './public-image.js';
+import type { rootMapping } from './root-volume.js';
+
+/** The values that an `InstanceGroup` has collected from other constructs. */
+interface Collected {
+  readonly imageId: string;
+  readonly root: ReturnType<typeof rootMapping> | undefined;
+  readonly instanceProfileArn: string;
+  readonly subnetIds: readonly string[];
+  readonly securityGroupIds: readonly string[];
+  readonly targetGroupArns: readonly string[];
+  readonly script: string;
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+/** Whether the group's flavor is `vanilla`, under any of its names. */
+export const isVanilla = ({ properties }: InstanceGroupProps): boolean =>
+  flavorRegistry().find(String(properties?.Flavor?.Plugin ?? 'vanilla'))?.name === 'vanilla';
+
+/**
+ * The `Properties` of an `InstanceGroup`, not yet validated. Any change to their text, even to the order of keys, updates
+ * every deployed group, and so undoes an operator's rollback.
+ */
+export function instanceGroupProperties(props: InstanceGroupProps, collected: Collected): unknown {
+  const { size, logicalIds, volumes = {}, properties = {} } = props;
+  const { root, targetGroupArns } = collected;
+  const written = properties.Instance?.Properties ?? {};
+  const isRootWritten = [written.RunInstancesInput?.BlockDeviceMappings]
+    .flat()
+    .some((it) => it?.DeviceName === root?.DeviceName);
+  const disks = Object.entries(volumes).map(([name, volume]) => [
+    name,
+    { Mount: volume.mount, Ebs: { VolumeSize: volume.size.toGibibytes(), Encrypted: true } },
+  ]);
+  const base = {
+    Allocation: size === undefined ? { LogicalIDs: logicalIds } : { Size: size },
+    Instance: {
+      Plugin: 'aws/ec2-instance',
+      Properties: {
+        RunInstancesInput: {
+          ...(!written.ImageIds && { ImageId: collected.imageId }),
+          ...(!written.InstanceTypes &&
+            !written.InstanceRequirements && { InstanceType: props.instanceType.toString() }),
+          IamInstanceProfile: { Arn: collected.instanceProfileArn },
+          ...(!written.RunInstancesInput?.NetworkInterfaces && {
+            SecurityGroupIds: collected.securityGroupIds,
+          }),
+          ...(props.detailedMonitoring && { Monitoring: { Enabled: true } }),
+          ...(root && !isRootWritten && { BlockDeviceMappings: [root] }),
+        },
+        Subnets: collected.subnetIds,
+        ...(targetGroupArns.length > 0 && { TargetGroupARNs: targetGroupArns }),
+        ...(disks.length > 0 && { Volumes: Object.fromEntries(disks) }),
+      },
+    },
+    // A token hides only its own line from validation.
+    ...(isVanilla(props) && {
+      Flavor: { Plugin: 'vanilla', Properties: { Init: collected.script.split('\n') } },
+    }),
+    Tags: collected.tags,
+    ...launchFirst(props),
+  };
+  const Instance = { ...properties.Instance, Properties: completed(written, collected) };
+  return mergeProperties(base, { ...properties, Instance });
+}
+
+/** Applies the construct's rules to the images, root mapping and network interface that `properties` contains. */
+function completed(
+  written: DeepPartial<GroupProperties['Instance']['Properties']>,
+  { root, securityGroupIds }: Collected,
+) {
+  const { ImageIds, RunInstancesInput: input = {} } = written;
+  const { ImageId, BlockDeviceMappings: mappings, NetworkInterfaces: interfaces } = input;
+  const images = Object.entries(ImageIds ?? {}).map(([key, image]) => [key, image && publicAlias(image)]);
+  return {
+    ...written,
+    ...(ImageIds && { ImageIds: Object.fromEntries(images) }),
+    RunInstancesInput: {
+      ...input,
+      ...(ImageId && { ImageId: publicAlias(ImageId) }),
+      ...(Array.isArray(mappings) && {
+        BlockDeviceMappings: mappings.map((it) =>
+          it.DeviceName === root?.DeviceName ? mergeProperties(root, it) : it,
+        ),
+      }),
+      // EC2 takes the security groups from the interface, if the request has one.
+      ...(Array.isArray(interfaces) && {
+        NetworkInterfaces: interfaces.map((it) => mergeProperties({ Groups: securityGroupIds }, it)),
+      }),
+    },
+  };
+}
+
+/**
+ * A batch takes a boot and a drain, about ten minutes behind a load balancer. Replacing half of the group at a time
+ * keeps a rollout within CloudFormation's hour at any size.
+ */
+function launchFirst(props: InstanceGroupProps) {
+  const { Updating, Scaling } = props.properties ?? {};
+  const isWritten = (Updating?.MaxSurge ?? Updating?.MaxUnavailable) !== undefined;
+  if (props.size === undefined || !isVanilla(props) || isWritten) return {};
+  // Without `Most`, such a group would scale in one instance at a time. So would 50% of fewer than four.
+  const isSmall = !Token.isUnresolved(Scaling?.Max) && Number(Scaling?.Max) < 4;
+  return {
+    Updating: { MaxSurge: '50%', MaxUnavailable: 0 },
+    ...(Scaling && { Scaling: { ScaleIn: { Most: isSmall ? 2 : '50%' } } }),
+  };
+}

@@ -1,0 +1,66 @@
+import type { Duration, Size } from 'aws-cdk-lib';
+import type {
+  IMachineImage,
+  InstanceType,
+  ISecurityGroup,
+  IVpc,
+  SubnetSelection,
+  UserData,
+} from 'aws-cdk-lib/aws-ec2';
+import type { GroupProperties } from '../../config/group-properties.js';
+import type { ControlPlane } from '../control-plane.js';
+import type { NodeRole } from '../node-role.js';
+import type { DeepPartial } from './merge-properties.js';
+import type { RootVolume } from './root-volume.js';
+
+/** The options of an `InstanceGroup`. */
+export interface InstanceGroupProps {
+  /** The control plane that manages the group. */
+  readonly controlPlane: ControlPlane;
+  /**
+   * The group's ID. A new ID creates a new group with empty volumes, and destroys the old one.
+   * @default the construct's ID
+   */
+  readonly groupId?: string;
+  /** The instances' VPC. */
+  readonly vpc: IVpc;
+  /** The subnets to launch into. @default private, or else isolated, or else public */
+  readonly vpcSubnets?: SubnetSelection;
+  /**
+   * The instance type.
+   *
+   * `InstanceTypes` or `InstanceRequirements` in `properties` replaces it.
+   */
+  readonly instanceType: InstanceType;
+  /**
+   * The image.
+   *
+   * A public SSM parameter becomes an alias, so a newer image alone replaces nothing. `ImageIds` in `properties` replaces it.
+   */
+  readonly machineImage: IMachineImage;
+  /** The number of cattle. Set either this or `logicalIds`. @default none */
+  readonly size?: number;
+  /** The names or IP addresses of pets. @default none */
+  readonly logicalIds?: readonly string[];
+  /**
+   * The boot script of the flavor `vanilla`, without `Fn.base64` or `MultipartUserData`.
+   * @default the image's
+   */
+  readonly userData?: UserData;
+  /** The security group. @default a new one that allows all outbound traffic */
+  readonly securityGroup?: ISecurityGroup;
+  /** Publishes EC2's metrics each minute, for scaling on CPU. @default false */
+  readonly detailedMonitoring?: boolean;
+  /** The root volume. @default encrypted gp3 if its device is known; otherwise a warning */
+  readonly rootVolume?: RootVolume;
+  /** Each pet's encrypted volumes, by name. @default none */
+  readonly volumes?: Readonly<Record<string, { readonly mount: string; readonly size: Size }>>;
+  /** The role, which the construct allows on the control plane. @default a new one, deleted with the group */
+  readonly nodeRole?: NodeRole;
+  /** Further keys. Maps merge, lists append, and other values win. @default none */
+  readonly properties?: DeepPartial<Omit<GroupProperties, 'Allocation'>>;
+  /** Makes the deployment wait until the group has converged. @default true */
+  readonly wait?: boolean;
+  /** The longest wait, from 1 to 55 minutes. @default 55 minutes */
+  readonly waitTimeout?: Duration;
+}

@@ -1,0 +1,194 @@
+import { Annotations, type ITaggableV2, RemovalPolicy, TagManager, TagType, Token } from 'aws-cdk-lib';
+import { type Metric, type MetricOptions, Stats } from 'aws-cdk-lib/aws-cloudwatch';
+import { Connections, type IConnectable, SecurityGroup, type UserData } from 'aws-cdk-lib/aws-ec2';
+import {
+  type IApplicationLoadBalancerTarget,
+  type IApplicationTargetGroup,
+  type INetworkLoadBalancerTarget,
+  type INetworkTargetGroup,
+  type ITargetGroup,
+  type LoadBalancerTargetProps,
+  TargetType,
+} from 'aws-cdk-lib/aws-elasticloadbalancingv2';
+import type { IGrantable, IPrincipal, IRole } from 'aws-cdk-lib/aws-iam';
+import { Construct, Dependable } from 'constructs';
+import { beforeSynth } from './before-synth.js';
+import { instanceGroupProperties, isVanilla } from './group/instance-group-properties.js';
+import type { InstanceGroupProps } from './group/instance-group-props.js';
+import { LateProperties } from './group/late-properties.js';
+import { aliasedImage } from './group/public-image.js';
+import { NAME_THE_DEVICE, rootDeviceOf, rootMapping } from './group/root-volume.js';
+import { Group } from './group.js';
+import { fleetMetric } from './monitoring/alarms.js';
+import { NodeRole } from './node-role.js';
+
+/**
+ * A group of EC2 instances that works with other constructs as an `AutoScalingGroup` does. Its instances launch after
+ * their grants, security group rules, listeners and routes exist, and a deployment waits until the group has converged.
+ * Deleting the construct terminates the instances and keeps their `volumes`.
+ *
+ * @example
+ * import type { Stack } from 'aws-cdk-lib';
+ * import { InstanceType, MachineImage, Vpc } from 'aws-cdk-lib/aws-ec2';
+ * import { ControlPlane, InstanceGroup } from 'holdfast';
+ * declare const stack: Stack;
+ *
+ * const web = new InstanceGroup(stack, 'web', {
+ *   controlPlane: new ControlPlane(stack, 'Holdfast'),
+ *   vpc: new Vpc(stack, 'Vpc'),
+ *   instanceType: new InstanceType('t3.small'),
+ *   machineImage: MachineImage.latestAmazonLinux2023(),
+ *   size: 2,
+ * });
+ * web.userData.addCommands('dnf install -y nginx', 'systemctl enable --now nginx');
+ */
+export class InstanceGroup
+  extends Construct
+  implements IGrantable, IConnectable, ITaggableV2, IApplicationLoadBalancerTarget, INetworkLoadBalancerTarget
+{
+  /** The group's ID in the CLI and the API. */
+  readonly groupId: string;
+  /** The instances' IAM role. */
+  readonly role: IRole;
+  /** The principal that receives grants, as in `bucket.grantRead(group)`. */
+  readonly grantPrincipal: IPrincipal;
+  /** The instances' security groups and their rules. */
+  readonly connections: Connections;
+  /** The boot script. Changing it replaces the instances. */
+  readonly userData: UserData;
+  /** The tags of `Tags.of()`, which change without replacing an instance. `Name` defaults to the group's ID. */
+  readonly cdkTagManager: TagManager = new TagManager(TagType.MAP, 'AWS::EC2::Instance');
+  readonly #targetGroups: ITargetGroup[] = [];
+  readonly #stackTag: string;
+
+  constructor(scope: Construct, id: string, props: InstanceGroupProps) {
+    super(scope, id);
+    const mistakes = propsMistakes(props);
+    if (mistakes.length > 0) throw new Error(`${this.node.path}: ${mistakes.join('; ')}`);
+    const { controlPlane, vpc, waitTimeout } = props;
+    const written = props.properties?.Instance?.Properties;
+    this.groupId = props.groupId ?? id;
+    this.#stackTag = controlPlane.stackTag;
+    if (written?.Tags?.Name === undefined) this.cdkTagManager.setTag('Name', this.groupId);
+
+    const nodes = props.nodeRole ?? new NodeRole(this, 'Role', { removalPolicy: RemovalPolicy.DESTROY });
+    this.role = nodes.role;
+    this.grantPrincipal = nodes.grantPrincipal;
+    beforeSynth(this, 'AllowRole', () => controlPlane.allowGroupRole(nodes, this));
+
+    const securityGroup = props.securityGroup ?? new SecurityGroup(this, 'SecurityGroup', { vpc });
+    this.connections = new Connections({ securityGroups: [securityGroup] });
+    const securityGroupIds = () => [
+      ...new Set(this.connections.securityGroups.map((it) => it.securityGroupId)),
+    ];
+    const subnets = vpc.selectSubnets(props.vpcSubnets);
+
+    const { imageId, userData } = aliasedImage(this, props.machineImage);
+    this.userData = props.userData ?? userData;
+    this.node.addValidation({ validate: () => userDataMistakes(props, this.userData) });
+    const root = rootOf(this, props, imageId);
+
+    const late = new LateProperties({
+      owner: this,
+      plainRole: props.nodeRole ? controlPlane.nodeRole : nodes,
+      properties: () =>
+        instanceGroupProperties(props, {
+          imageId,
+          root,
+          instanceProfileArn: nodes.instanceProfileArn,
+          // The CDK synthesizes again once it has looked up the VPC. Until then, a selection may be empty.
+          subnetIds: subnets.isPendingLookup ? ['subnet-pending'] : subnets.subnetIds,
+          securityGroupIds: securityGroupIds(),
+          targetGroupArns: [...new Set(this.#targetGroups.map((it) => it.targetGroupArn))],
+          script: this.userData.render(),
+          tags: this.cdkTagManager.tagValues(),
+        }),
+      prerequisites: () => ({
+        constructs: [
+          subnets.internetConnectivityEstablished,
+          ...this.#targetGroups.map((it) => it.loadBalancerAttached),
+        ],
+        securityGroupIds: [...securityGroupIds(), ...listed(written?.RunInstancesInput?.SecurityGroupIds)],
+      }),
+    });
+    const group = new Group(this, 'Group', {
+      controlPlane,
+      groupId: this.groupId,
+      properties: late.asProperties(),
+      wait: props.wait ?? true,
+      ...(waitTimeout && { waitTimeout }),
+      // A retained group would lose its grants, and block the deletion of its security group.
+      removalPolicy: RemovalPolicy.DESTROY,
+    });
+    // A dependent construct must not wait for this one's rules and policies, which may name it.
+    Dependable.implement(this, { dependencyRoots: [group] });
+  }
+
+  /** Registers the instances, and allows traffic from the load balancer. `addTargets` calls it. */
+  attachToApplicationTargetGroup(targetGroup: IApplicationTargetGroup): LoadBalancerTargetProps {
+    targetGroup.registerConnectable(this);
+    return this.#attach(targetGroup);
+  }
+
+  /** Registers the instances. `addTargets` calls it. It opens no port: use `connections`. */
+  attachToNetworkTargetGroup(targetGroup: INetworkTargetGroup): LoadBalancerTargetProps {
+    return this.#attach(targetGroup);
+  }
+
+  /**
+   * The number of instances that are not as declared, by default as each minute's maximum. It has no data while the group
+   * is converged, so an alarm should treat missing data as not breaching.
+   */
+  metricDivergence(options: MetricOptions = {}): Metric {
+    return fleetMetric(this.#stackTag, 'Divergence', Stats.MAXIMUM)
+      .with({ dimensionsMap: { Stack: this.#stackTag, Group: this.groupId }, ...options })
+      .attachTo(this);
+  }
+
+  #attach(targetGroup: ITargetGroup): LoadBalancerTargetProps {
+    this.#targetGroups.push(targetGroup);
+    return { targetType: TargetType.INSTANCE };
+  }
+}
+
+/** The items of a list, unless the whole list is a token. */
+const listed = (list: readonly string[] | undefined): readonly string[] =>
+  Array.isArray(list) && !Token.isUnresolved(list) ? list : [];
+
+/** The root volume's mapping for the images that the group launches. */
+function rootOf(scope: Construct, { rootVolume, properties }: InstanceGroupProps, imageId: string) {
+  const { ImageIds, RunInstancesInput: input } = properties?.Instance?.Properties ?? {};
+  const images = (ImageIds ? Object.values(ImageIds) : [input?.ImageId ?? imageId]).map(String);
+  if (rootVolume === undefined && rootDeviceOf(images) === undefined) {
+    Annotations.of(scope).addWarningV2(
+      'holdfast:rootDevice',
+      `the root volume may be unencrypted, because the image's root device is unknown: ${NAME_THE_DEVICE}`,
+    );
+    return undefined;
+  }
+  return rootMapping(scope, rootVolume ?? {}, images);
+}
+
+function propsMistakes(props: InstanceGroupProps): readonly string[] {
+  const { size, logicalIds, properties = {} } = props;
+  const input = properties.Instance?.Properties?.RunInstancesInput;
+  return [
+    ...(['controlPlane', 'vpc', 'instanceType', 'machineImage'] as const).map(
+      (key) => props[key] === undefined && `${key} is required`,
+    ),
+    (size === undefined) === (logicalIds === undefined) && 'set exactly one of size and logicalIds',
+    'Allocation' in properties && 'properties cannot set Allocation: use size or logicalIds',
+    input?.IamInstanceProfile !== undefined &&
+      'properties cannot set IamInstanceProfile, because grants would not reach its role: use nodeRole',
+    ...['removalPolicy', 'team'].map((key) => key in props && `${key} is not supported: use a Group`),
+  ].filter((it) => it !== false);
+}
+
+const EMPTY_SCRIPT = /^(?:#![^\n]*|<powershell><\/powershell>)?$/;
+
+const userDataMistakes = (props: InstanceGroupProps, userData: UserData): string[] =>
+  isVanilla(props) || EMPTY_SCRIPT.test(userData.render().trim())
+    ? []
+    : [
+        `userData: the flavor "${props.properties?.Flavor?.Plugin}" has its own boot script, and would not run these commands; move them to the flavor's properties, or to a "vanilla" part of the flavor "combo"`,
+      ];
