@@ -164,8 +164,16 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
       steps: [`flavor restore ${ID}`],
     },
   ],
+  'last-copy': {
+    group: managers(1),
+    begin: async (world, [member]) => {
+      world.others.recommendRebalance(member);
+      return { edit: { Updating: { MaxSurge: 1 } } };
+    },
+    steps: ['edit Updating.MaxSurge'],
+  },
   'quorum-too-small': {
-    group: etcd({}, ['10.0.1.20']),
+    group: etcd({}, PET_ADDRESSES.slice(0, 2)),
     begin: async (world, [member]) => {
       world.others.recommendRebalance(member);
       return { edit: { Allocation: { LogicalIDs: PET_ADDRESSES } } };

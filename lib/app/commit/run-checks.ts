@@ -29,6 +29,7 @@ import { explainFreeze, explainLostQuorum } from './explain/explain-holds.js';
 import { explainInPlace } from './explain/explain-in-place.js';
 import { explainLifetime } from './explain/explain-lifetime.js';
 import { explainNamesakes } from './explain/explain-namesakes.js';
+import { explainSmallQuorum } from './explain/explain-quorum.js';
 import { explainRefresh } from './explain/explain-refresh.js';
 import { explainRollout } from './explain/explain-rollout.js';
 import { explainSpot } from './explain/explain-spot.js';
@@ -134,6 +135,7 @@ const CHECKS = {
   maintenanceWindows: ({ parsed, changed, now }) =>
     changed ? { says: lineOf(explainWindow(parsed.spec.updating.maintenanceWindows, now)) } : {},
   rollout: (commit) => ({ says: explainRollout({ ...commit, outdated: commit.members.outdated }) }),
+  smallQuorum: (commit, runtime) => ({ says: explainSmallQuorum(commit, runtime) }),
   keptSize: ({ found }) => found.size,
   movedImages: (commit) => ({ says: explainMovedImages(commit) }),
   fallback: (commit, runtime) => checkFallback(runtime, commit),

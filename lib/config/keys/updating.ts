@@ -170,7 +170,8 @@ export const updating = z.strictObject({
   AllowQuorumLoss: z
     .boolean()
     .meta({
-      description: 'Allows a rollout of a cluster with one or two members, which loses its quorum meanwhile',
+      description:
+        'Allows a rollout of a cluster with one or two members, which is down meanwhile. The last copy of its data is kept',
       default: DEFAULTS.Updating.AllowQuorumLoss,
     })
     .optional(),

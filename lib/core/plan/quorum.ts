@@ -7,7 +7,7 @@ import type { Revision } from '../spec/group-spec.js';
 import { isReturning, returningPlaces } from '../volumes/returning.js';
 import { type Blocker, blocked, deferred } from '../wait.js';
 import { isReplacedOnVolumes, leaderRefusal } from './leader-quorum.js';
-import type { Situation } from './situation.js';
+import { hasDeclaredPlace, type Situation, staying } from './situation.js';
 
 /** Decides whether members of a quorum may be removed, and tracks the removals of one plan. */
 export interface QuorumKeeper {
@@ -19,7 +19,7 @@ export interface QuorumKeeper {
 /**
  * The cluster's own member list is authoritative. No member is removed while the list is unreadable or the quorum is lost. Members are
  * removed one at a time, and only if a majority of the list stays reachable; new members count as unreachable until they are proved.
- * Without a list, the declared size is used. A quorum of one or two loses a member only if an operator allows it
+ * Without a list, the declared size is used. A declared quorum of one or two loses a member only if an operator allows it
  * (docs/internals/protocol/clusters.md#clusters-and-quorums).
  */
 export const quorumKeeper = (situation: Situation): QuorumKeeper => {
@@ -46,6 +46,11 @@ export const quorumKeeper = (situation: Situation): QuorumKeeper => {
           'quorum',
           `${away.address} is to come back with its data: one member of a quorum at a time`,
         );
+      const heir = heirOf(situation, entry, voters);
+      if (heir !== undefined)
+        return heir.service === 'yes' || (entry.service === 'no' && isProved(heir))
+          ? undefined
+          : deferred('quorum', `${heir.member.id} is to be the only member, and has to be healthy first`);
       const after = voters.filter(
         (member) =>
           (serves(situation, member) || (!own.reachable && votesThoughFailed(situation, member))) &&
@@ -58,6 +63,32 @@ export const quorumKeeper = (situation: Situation): QuorumKeeper => {
     },
   };
 };
+
+/**
+ * The member that remains when `entry` leaves a pair that declares one member. Both vote for that removal, and the remaining one is
+ * then its own majority. A member that returns with its volumes does not leave the list.
+ */
+const heirOf = (
+  situation: Situation,
+  entry: Classified,
+  voters: readonly ClusterMember[],
+): Classified | undefined => {
+  const { group, revision, observed } = situation;
+  if (revision.quorum?.majorityOf !== 1 || revision.quorum.staysListed || voters.length !== 2)
+    return undefined;
+  const returning = returningPlaces(group, revision, observed.volumes);
+  if (voters.some((it) => !it.reachable || (runsOn(entry.member, it) && isReturning(returning, it))))
+    return undefined;
+  return staying(situation).find(
+    (other) =>
+      other !== entry &&
+      hasDeclaredPlace(situation, other) &&
+      (other.member.everHealthy || entry.member.everHealthy) &&
+      voters.some((it) => runsOn(other.member, it)),
+  );
+};
+
+const isProved = ({ member, proving }: Classified): boolean => member.everHealthy && !proving;
 
 /** A list that has only addresses cannot show that a running member without a known address is not in it. */
 const mayBeVoter = ({ member }: Classified, voters: readonly ClusterMember[]): boolean =>
@@ -97,7 +128,7 @@ const isAwaited = (situation: Situation, listed: ClusterMember): boolean => {
 const serves = ({ members }: Situation, listed: ClusterMember): boolean => {
   if (!listed.reachable) return false;
   const own = members.find(({ member, bucket }) => bucket !== 'gone' && runsOn(member, listed));
-  return own === undefined || (own.member.everHealthy && !own.proving);
+  return own === undefined || isProved(own);
 };
 
 /**

@@ -1,5 +1,6 @@
 import type { RefusalClass } from '../base/errors.js';
 import type { Instant } from '../base/ids.js';
+import type { WayToReplace } from '../cluster/lone-member.js';
 import type { OldData } from '../cluster/old-data.js';
 
 export type LaunchCause =
@@ -74,6 +75,7 @@ export type ClusterCause =
   /** The parameter is right again, but the member list comes from a cluster that was founded meanwhile. */
   | 'second-cluster'
   | 'quorum-too-small'
+  | 'last-copy'
   | 'member-not-removed'
   | 'zones-unbalanced'
   | 'zones-too-few'
@@ -172,6 +174,8 @@ export interface Cause {
   readonly removedCopy?: string;
   /** With `bad-data`: the other members have a confirmed leader or a quorum, so an empty member can copy from them. */
   readonly canCopy?: true;
+  /** With `last-copy`: how the member can be replaced without a loss. */
+  readonly way?: WayToReplace;
   /** A recovery can start this waiting member with its old data. */
   readonly survivor?: string;
   /** With `parameters-lost`: the value that the parameter `cluster` had. */

@@ -7,7 +7,7 @@ import { addressesOf } from '../node/cluster.js';
 export function quorumOf(properties: Json, allocation: Allocation): QuorumRule {
   const size = addressesOf(allocation).length;
   const { Quorum, Keep, Stop } = isJsonObject(properties) ? properties : {};
-  if (Quorum !== 'leader') return { majorityOf: size };
+  if (Quorum !== 'leader') return { majorityOf: size, staysListed: true };
   const keep = typeof Keep === 'number' ? Keep : size < 3 ? 1 : 2;
   return { majorityOf: size, leader: { keep, canStop: Stop !== undefined } };
 }

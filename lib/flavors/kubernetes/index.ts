@@ -1,6 +1,7 @@
 import type * as z from 'zod';
 import type { Issue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
+import { isJsonObject } from '../../core/base/json.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorContext, NodeCommand, NodeTask } from '../../ports/flavor.js';
 import { bootScript, clusterPath, secretsSetting } from '../node/boot-script.js';
@@ -150,9 +151,11 @@ export const kubernetesManager: Flavor = {
     return { fixed, obstacle };
   },
 
-  quorum(_properties, allocation) {
+  quorum(properties, allocation) {
     const count = countOf(allocation);
-    return count === 0 ? undefined : { majorityOf: count };
+    // Without `Endpoint`, boot.sh makes the founder's address the `controlPlaneEndpoint`.
+    const isBound = count === 1 && !(isJsonObject(properties) && properties.Endpoint);
+    return count === 0 ? undefined : { majorityOf: count, ...(isBound && { boundToFounder: true }) };
   },
 };
 

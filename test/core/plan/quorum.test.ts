@@ -93,6 +93,38 @@ describe('a quorum without a member list', () => {
   });
 });
 
+describe('a cluster that declares one member', () => {
+  const ONE: Declared = { pets: ['a'], quorum: 1, updating: { allowQuorumLoss: true } };
+  const PAIR = read(listed('i-1'), listed('i-2'));
+  const expired = (cluster: ClusterView | undefined) =>
+    planned(
+      cluster,
+      [healthy('i-1', { logicalId: 'a', launchedAt: NOON - 2_000 * MINUTE })],
+      {},
+      { ...ONE, lifetimeSeconds: 86_400 },
+    );
+
+  it.each([
+    ['alone', read(listed('i-1'))],
+    ['beside a learner', read(listed('i-1'), listed('j-1', { votes: false }))],
+    ['without a member list', undefined],
+  ])('keeps the last copy past its Lifetime, %s', (_, cluster) => {
+    expect(destroyed(expired(cluster))).toEqual([]);
+  });
+
+  it('counts the copies of other groups', () => {
+    expect(destroyed(expired(read(listed('i-1'), listed('j-1'), listed('j-2'))))).toEqual(['i-1']);
+  });
+
+  it('removes the second member only while the first is healthy', () => {
+    const second = healthy('i-2', { logicalId: 'b' });
+    const shrunk = (first: InstanceRecord) =>
+      destroyed(planned(PAIR, [first, second], {}, { pets: ['a'], quorum: 1 }));
+    expect(shrunk(healthy('i-1', { logicalId: 'a' }))).toEqual(['i-2']);
+    expect(shrunk(unhealthy('i-1', MINUTE, { logicalId: 'a' }))).toEqual([]);
+  });
+});
+
 describe('a quorum with a member list', () => {
   const three = members(healthy('i-3', { logicalId: 'c' }));
 

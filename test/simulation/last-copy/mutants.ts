@@ -10,6 +10,22 @@ interface Mutant extends Edit {
 
 export const LAST_COPY_MUTANTS: readonly Mutant[] = [
   {
+    name: 'let AllowQuorumLoss terminate the last copy',
+    file: 'lib/core/plan/remove/last-copy.ts',
+    find: 'isNamed && (',
+    replace: '(',
+    rule: 'last copy',
+    story: 'etcd/1/root/due-for-an-image',
+  },
+  {
+    name: 'keep two members of a cluster that declares one',
+    file: 'lib/core/plan/quorum.ts',
+    find: 'heir !== undefined',
+    replace: 'false',
+    rule: 'returns',
+    story: 'swarm/1/size/due-for-an-image',
+  },
+  {
     name: 'terminate a member with data without a list',
     file: 'lib/core/plan/remove/quorum-guard.ts',
     find: '!losesData(facts, entry.member)',

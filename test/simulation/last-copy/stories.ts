@@ -1,4 +1,5 @@
 import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
+import { LONE_STORIES } from './lone-stories.js';
 import { expectFirstStep } from './operator.js';
 import { ID, SOFTWARE, type Subject, type UnderTest } from './under-test.js';
 import { Violation } from './witness.js';
@@ -165,8 +166,8 @@ const INCIDENTS: Readonly<Record<string, Incident>> = {
 };
 
 /** Every incident with every cluster, by names such as `etcd/3/volumes/stopped`. */
-export const STORIES = new Map(
-  Object.entries(SOFTWARE).flatMap(([software, given]) =>
+export const STORIES = new Map<string, Incident & { readonly subject: Subject }>([
+  ...Object.entries(SOFTWARE).flatMap(([software, given]) =>
     (software === 'mysql' ? [3] : [1, 3]).flatMap((size) =>
       [...new Set([undefined, given.mount])].flatMap((mount) => {
         const subject = { ...given, size, mount };
@@ -179,4 +180,5 @@ export const STORIES = new Map(
       }),
     ),
   ),
-);
+  ...LONE_STORIES,
+]);

@@ -4,7 +4,7 @@ import { run } from '../../cli/world.js';
 import { COMMANDS } from '../../support/cluster-commands.js';
 import { deleteParameters } from '../../support/cluster-parameters.js';
 import { completed } from '../../support/completed.js';
-import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { SimulatedWorld } from '../runner/world.js';
 import { witnessCopies } from './witness.js';
 
@@ -34,6 +34,15 @@ export const SOFTWARE: Readonly<Record<string, Software>> = {
 /** The cluster of a story. Its data is on a volume if `mount` is set. */
 export interface Subject extends Software {
   readonly size: number;
+  /** The group declares `Size` instead of addresses. */
+  readonly hasSize?: true;
+}
+
+/** Changes to the first document. They stay in later commits. */
+interface Edits {
+  readonly run?: Keys;
+  readonly addresses?: readonly string[];
+  readonly mount?: string | undefined;
 }
 
 export type UnderTest = ReturnType<typeof underTest>;
@@ -41,12 +50,12 @@ export type UnderTest = ReturnType<typeof underTest>;
 const CHECK_MS = 5_000;
 
 /** What a user can do to the cluster. Time passes only under the witness. */
-export const underTest = (world: SimulatedWorld, { plugin, flavor = {}, mount, size }: Subject) => {
+export const underTest = (world: SimulatedWorld, { plugin, flavor = {}, mount, size, hasSize }: Subject) => {
   const { cloud, clock, models, planes, truth } = world;
   if (models === undefined) throw new Error('the world has no models');
   const witness = witnessCopies(cloud, models, mount !== undefined);
   const members = () => truth.members(planes.one.stack, ID).map(({ id }) => id);
-  const instance: Keys = mount ? { Volumes: { data: { Mount: mount, Ebs: { VolumeSize: 10 } } } } : {};
+  let edited: Edits = { mount };
   let declared = size;
   let backup: Awaited<ReturnType<typeof deleteParameters>> | undefined;
   let lastCall: Promise<unknown> = Promise.resolve();
@@ -55,14 +64,20 @@ export const underTest = (world: SimulatedWorld, { plugin, flavor = {}, mount, s
     models,
     witness,
     members,
-    commit: async (count = declared, more: Keys = {}) => {
+    /** @returns the answer, which has the plan, as text. */
+    commit: async (count = declared, more: Keys = {}, edits: Edits = {}) => {
+      edited = { ...edited, ...edits };
+      const { addresses = PET_ADDRESSES, mount: Mount } = edited;
+      const instance: Keys = Mount ? { Volumes: { data: { Mount, Ebs: { VolumeSize: 10 } } } } : {};
       declared = count;
       const properties = { Repair: { Grace: '3m' }, ...more };
-      const Spec = pets(ID, PET_ADDRESSES.slice(0, count), { plugin, flavor, instance, properties });
+      const rest = { plugin, flavor, instance, properties, run: edited.run ?? {} };
+      const Spec = hasSize ? cattle(ID, count, rest) : pets(ID, addresses.slice(0, count), rest);
       const answer = await completed(clock, () =>
         world.ask('one', 'Group.CommitGroup', { Spec, Confirm: true }),
       );
       if ('error' in answer) throw new Error(answer.error.message);
+      return JSON.stringify(answer.result);
     },
     /** Runs the real command line, and confirms its questions. */
     holdfast: async (line: string) => {

@@ -103,8 +103,8 @@ export const KEYS_MUTANTS: readonly Mutant[] = [
   {
     name: 'skip the drain of every rollout',
     file: 'lib/app/pass/drain/drain.ts',
-    find: "context === 'rolling_update' && revision.spec.updating.skipDrain;",
-    replace: "context === 'rolling_update';",
+    find: 'state.revision.spec.updating.skipDrain &&',
+    replace: '',
     rule: 'drain',
     story: 'rollout-with-a-stop-command',
     series: 'keys',

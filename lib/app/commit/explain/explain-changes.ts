@@ -4,6 +4,7 @@ import { declaredSize, type GroupSpec } from '../../../core/spec/group-spec.js';
 import { plural } from '../../../core/text/plural.js';
 import type { CommitEffects } from '../commit-effects.js';
 import { explainAdopted } from './explain-members.js';
+import { hasOneCopy } from './explain-quorum.js';
 
 /** Plan lines that InfraKit does not have. */
 export const explainChanges = (commit: CommitEffects): readonly string[] => {
@@ -24,7 +25,7 @@ export const explainChanges = (commit: CommitEffects): readonly string[] => {
       ? `Rolls because of an earlier change or restart, which left ${plural(outdated, 'instance')} outdated`
       : '',
     ...keys.quiet.map((key) => `Changes without a roll: ${key}`),
-    outdated > 0 ? explainOutage(revision.spec) : '',
+    outdated > 0 && !hasOneCopy(commit) ? explainOutage(revision.spec) : '',
   ].filter((line) => line !== '');
 };
 

@@ -1,4 +1,3 @@
-import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
 import { isHeld, isRolling, type Rollout } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
@@ -15,7 +14,7 @@ export interface RolloutChange {
 
 /** Plan lines for the commit's effect on an unfinished rollout and on the rollout that it requests. */
 export const explainRollout = (change: RolloutChange): readonly string[] =>
-  [fateOf(change), strategyOf(change), quorumOf(change)].filter((line) => line !== undefined);
+  [fateOf(change), strategyOf(change)].filter((line) => line !== undefined);
 
 /** Whether an unfinished rollout already targets this config. A commit of that config then starts no other. */
 export const leadsTo = (rollout: Rollout | undefined, { spec }: Revision): boolean =>
@@ -39,13 +38,4 @@ const fateOf = ({ record, revision, rollsAnew, changed }: RolloutChange): string
 const strategyOf = ({ revision, outdated }: RolloutChange): string | undefined =>
   outdated > 0 && revision.spec.updating.strategy === 'opportunistic'
     ? `Strategy is opportunistic: ${outdated} instances stay as they are until they are replaced for another reason`
-    : undefined;
-
-const quorumOf = ({ revision: { quorum, spec }, outdated }: RolloutChange): string | undefined =>
-  outdated > 0 &&
-  quorum !== undefined &&
-  !canLoseMember(quorum) &&
-  spec.updating.strategy === 'rolling' &&
-  !spec.updating.allowQuorumLoss
-    ? `A quorum of ${quorum.majorityOf} cannot lose a member: it rolls only with Updating.AllowQuorumLoss`
     : undefined;

@@ -43,5 +43,7 @@ export const drainTask = (
 ): DrainStep | undefined => drainSteps(state, order)[order.step ?? 0];
 
 /** Whether the successor takes over this member's identity and data. The member then stops without leaving the cluster. */
-const isComingBack = ({ group, revision, volumes }: PassState, { logicalId }: InstanceRecord): boolean =>
-  logicalId !== undefined && returningPlaces(group, revision, volumes).has(logicalId);
+export const isComingBack = (
+  { group, revision, volumes }: PassState,
+  { logicalId }: InstanceRecord,
+): boolean => logicalId !== undefined && returningPlaces(group, revision, volumes).has(logicalId);

@@ -19,6 +19,7 @@ import { judgeFailedDrains } from './failed-drain.js';
 import { askBeforeEnd, followHook, hookWaitEvents } from './follow-hooks.js';
 import { mayBeLastCopy } from './last-copy.js';
 import { whyItStays, whyNotStopped } from './leader-check.js';
+import { leavingMember, whyPairNeedsIt } from './pair-check.js';
 import {
   callFailureText,
   canWait,
@@ -80,7 +81,8 @@ const lookAtDrains = async (state: PassState): Promise<boolean> => {
       undrained.push(stepped.order);
       continue;
     }
-    const looked = 'how' in stepped ? await withLeaderChecked(state, stepped) : stepped;
+    const check = state.revision.quorum?.leader ? withLeaderChecked : withPairChecked;
+    const looked = 'how' in stepped && !stepped.refused ? await check(state, stepped) : stepped;
     if ('how' in looked) ends.push(inDoubt(state, looked));
     else if (looked !== stored[index]) {
       next.set(order.id, looked);
@@ -294,8 +296,7 @@ const startCommand = async (
  * and never counts against a rollout.
  */
 const withLeaderChecked = async (state: PassState, end: Ended): Promise<DrainOrder | Ended> => {
-  const { order, how, failed, refused } = end;
-  if (state.revision.quorum?.leader === undefined || refused) return end;
+  const { order, how, failed } = end;
   const stay = await whyItStays(state, order, failed && !end.isCallFailing);
   if (stay === undefined) {
     if (order.deregisteredAt === undefined)
@@ -306,6 +307,17 @@ const withLeaderChecked = async (state: PassState, end: Ended): Promise<DrainOrd
   return isHandingOver && state.runtime.clock.now() < order.deadline
     ? order
     : { ...over(order, `${how}; ${stay.why}`), refused: true };
+};
+
+/** A member that is still listed stays, whatever `OnFailure` says. A successful drain may cause an election, so it waits for a list. */
+const withPairChecked = async (state: PassState, end: Ended): Promise<DrainOrder | Ended> => {
+  const { order, how, failed } = end;
+  const why = await whyPairNeedsIt(state, order);
+  if (why === undefined) return end;
+  const mayElect = !failed && order.commandId !== undefined && state.cluster?.kind !== 'read';
+  return mayElect && state.runtime.clock.now() < order.deadline
+    ? order
+    : { ...end, how: `${how}; ${why}`, refused: true };
 };
 
 /**
@@ -321,9 +333,11 @@ const inDoubt = (state: PassState, end: Ended): Ended => {
   return end.failed && blind ? { ...end, refused: true } : end;
 };
 
-/** InfraKit's `SkipBeforeInstanceDestroy: "drain"`: in a rolling update the flavor's drain is left out. */
-export const isSkipped = ({ revision }: PassState, { context }: Pick<DrainOrder, 'context'>): boolean =>
-  context === 'rolling_update' && revision.spec.updating.skipDrain;
+/** InfraKit's `SkipBeforeInstanceDestroy: "drain"`: in a rolling update the flavor's drain is left out, unless the quorum depends on it. */
+export const isSkipped = (state: PassState, order: Pick<DrainOrder, 'context' | 'instance'>): boolean =>
+  order.context === 'rolling_update' &&
+  state.revision.spec.updating.skipDrain &&
+  leavingMember(state, order) === undefined;
 
 const drainEndEvent = (state: PassState, { order, how, refused }: Ended, kept: boolean): GroupEvent => {
   const about = { instance: order.instance, what: order.id };

@@ -51,6 +51,7 @@ const OF_CONFIG: readonly CauseKind[] = [
   'launch-refused',
   'launch-denied',
   'quorum-too-small',
+  'last-copy',
   'target-group-unused',
   'target-group-failing',
 ];

@@ -3,6 +3,7 @@ import { losesData, mayGoWithoutList } from '../../cluster/without-list.js';
 import type { Classified } from '../../member/classify.js';
 import { type Blocker, deferred } from '../../wait.js';
 import type { Situation } from '../situation.js';
+import { keptAsLastCopy } from './last-copy.js';
 import type { Due, Progress } from './removal.js';
 
 /** Keeps a member that its cluster needs, or that may have the last copy of its data (docs/internals/protocol/clusters.md#without-a-member-list). */
@@ -19,7 +20,12 @@ export const keptForQuorum = (
   const facts = { group, revision, records, cluster, volumes };
   if (mayGoWithoutList(facts, entry.member)) return undefined;
   const left = places.without(entry);
-  if (cluster !== undefined) return keeper.refusal(entry, left);
+  if (cluster !== undefined) {
+    const needed = keeper.refusal(entry, left);
+    const mayBeLast =
+      cluster.kind === 'read' && needed?.kind !== 'deferred' && losesData(facts, entry.member);
+    return (mayBeLast && keptAsLastCopy(situation, entry, cluster.members)) || needed;
+  }
   // A member that a user has reported may be working.
   const mayWork = places.mayCost(entry) || entry.member.reported !== undefined;
   const refusal = mayWork ? keeper.refusal(entry, left) : keptToFound(situation);
@@ -39,9 +45,9 @@ const keptToFound = ({ group: { refounding }, now }: Situation): Blocker | undef
     : deferred('quorum', 'it may be founding the new cluster', { until });
 };
 
-/** Whether a member that was healthy has to wait for a member list. A flavor plugin may never give one. */
+/** Whether a member that was healthy has to wait for a member list. */
 const needsList = (
-  { group, spec, observed }: Situation,
+  { group, observed }: Situation,
   entry: Classified,
   healthy: number,
   size: number,
@@ -50,7 +56,6 @@ const needsList = (
   if (healthy >= (size > 2 ? majorityOf(size) : 1)) return false;
   if (state !== 'running' || observed.identity?.members.includes(id)) return true;
   // An adoption only presumes health, and an outdated member may have been healthy under another flavor.
-  if (adoptedUnder !== undefined || entry.outdated) return false;
-  const isNamed = group.destroying.some(({ instance }) => instance === id);
-  return !isNamed && !(size <= 2 && spec.updating.allowQuorumLoss);
+  if (adoptedUnder !== undefined || (entry.outdated && entry.service !== 'yes')) return false;
+  return !group.destroying.some(({ instance }) => instance === id);
 };

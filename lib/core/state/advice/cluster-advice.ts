@@ -1,3 +1,4 @@
+import { WAY_TEXTS } from '../../cluster/lone-member.js';
 import { deleteCommand, oldDataText } from '../../cluster/old-data.js';
 import type { ClusterCause } from '../../problem/cause.js';
 import { declareRemovedCopy } from './data-advice.js';
@@ -36,6 +37,14 @@ const startMembers = (it: Incident) =>
     `start ${it.instances} again`,
     ec2(it, `start-instances --instance-ids ${it.instances}`),
   );
+
+const keepData = ({ way = 'three', ...it }: Incident) => {
+  if (way === 'none')
+    return change('instance', `${WAY_TEXTS.none} (docs/reference/flavors.md#clusters-of-one)`);
+  return way === 'surge'
+    ? edit(it, 'Updating.MaxSurge', 'set it to 1, so that the successor joins first')
+    : edit(it, 'Allocation', WAY_TEXTS[way]);
+};
 
 const growDisk = (it: Incident) => [
   edit(it, it.key ?? 'Instance.Properties', 'make the disk larger'),
@@ -130,6 +139,7 @@ export const CLUSTER_ADVICE: Advice<ClusterCause> = {
       'its data outside Volumes',
     ),
   ],
+  'last-copy': (it) => [keepData(it), rollBack(it)],
   'member-not-removed': (it) => [
     change('member-list', `remove ${it.resource} from the member list, on a healthy member`),
     checkMembers(it),

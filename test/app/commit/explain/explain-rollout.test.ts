@@ -20,10 +20,7 @@ const during = (status: RolloutStatus, declared: Declared = {}, more: { rollsAne
 const alone = (declared: Declared, outdated: number) =>
   explainRollout({
     record: groupOf(),
-    revision: {
-      ...revisionOf(declared),
-      ...(declared.quorum === undefined ? {} : { quorum: { majorityOf: declared.quorum } }),
-    },
+    revision: revisionOf(declared),
     rollsAnew: true,
     changed: true,
     outdated,
@@ -65,14 +62,5 @@ describe('explainRollout', () => {
     expect(alone({ updating: { strategy: 'opportunistic' } }, 3)).toEqual([
       'Strategy is opportunistic: 3 instances stay as they are until they are replaced for another reason',
     ]);
-  });
-
-  it('says that a quorum of one or two waits for AllowQuorumLoss', () => {
-    expect(alone({ quorum: 2 }, 2)).toEqual([
-      'A quorum of 2 cannot lose a member: it rolls only with Updating.AllowQuorumLoss',
-    ]);
-    expect(alone({ quorum: 2 }, 0)).toEqual([]);
-    expect(alone({ quorum: 3 }, 3)).toEqual([]);
-    expect(alone({ quorum: 2, updating: { allowQuorumLoss: true } }, 2)).toEqual([]);
   });
 });

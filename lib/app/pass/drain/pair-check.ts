@@ -1,0 +1,37 @@
+import { runsOn } from '../../../core/cluster/cluster.js';
+import { mayGoWithoutList, membersWithData } from '../../../core/cluster/without-list.js';
+import { interruptionAt } from '../../../core/member/hooks.js';
+import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
+import type { DrainOrder } from '../../../core/order.js';
+import { checkAllHealth } from '../look/look-at-group.js';
+import type { PassState } from '../pass-state.js';
+import { isComingBack } from './drain-task.js';
+
+/** The drained member, if it leaves others behind in a cluster that declares one (docs/internals/protocol/clusters.md#clusters-of-one). */
+export const leavingMember = (
+  state: PassState,
+  { instance }: Pick<DrainOrder, 'instance'>,
+): InstanceRecord | undefined => {
+  const {
+    group,
+    records,
+    revision: { quorum },
+  } = state;
+  if (quorum?.majorityOf !== 1 || quorum.leader || group.watch === 'destroying') return undefined;
+  const member = records.find((it) => it.id === instance && isPresent(it));
+  if (member === undefined || interruptionAt(member) !== undefined) return undefined;
+  if (isComingBack(state, member) || mayGoWithoutList(state, member)) return undefined;
+  return membersWithData(records).some((other) => other !== member) ? member : undefined;
+};
+
+/** Reads the member list again after a drain. The termination of one of two voters would cost the quorum for good. */
+export const whyPairNeedsIt = async (state: PassState, order: DrainOrder): Promise<string | undefined> => {
+  const member = leavingMember(state, order);
+  if (member === undefined || state.identity === undefined) return undefined;
+  await checkAllHealth(state, `after ${order.id}`);
+  if (state.cluster?.kind !== 'read') return 'no member list shows that it has left';
+  const voters = state.cluster.members.filter(({ votes }) => votes);
+  return voters.length <= 2 && voters.some((it) => runsOn(member, it))
+    ? 'it is still in the member list, and the quorum needs it'
+    : undefined;
+};

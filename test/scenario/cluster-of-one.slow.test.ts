@@ -1,0 +1,145 @@
+import { describe, expect } from 'vitest';
+import type { Json } from '../../lib/core/base/json.js';
+import { holdfast } from '../advice/operator.js';
+import { onNodes } from '../advice/story.js';
+import { COMMANDS } from '../support/cluster-commands.js';
+import { scenario } from '../support/scenario/scenario.js';
+import { clusterOf, idsOf, told, watchMajority } from '../support/scenario/scenario-clusters.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
+import type { World } from '../support/world.js';
+
+const ID = 'db';
+const NEW = { ImageId: 'ami-0def' };
+
+type More = Parameters<typeof pets>[2];
+type Spec = ReturnType<typeof pets>;
+
+const etcd = (size: number, more: More = {}) =>
+  pets(ID, PET_ADDRESSES.slice(0, size), { plugin: 'etcd', ...more });
+const manager = (Updating: Json, more: More = {}) =>
+  cattle(ID, 1, { plugin: 'swarm/manager', flavor: { Cluster: ID }, properties: { Updating }, ...more });
+
+const commit = async (world: World, spec: Spec) =>
+  JSON.stringify(await world.commit(spec, { Confirm: true }));
+const status = async (world: World) => (await holdfast(world, 'status')).out.replace(/\s+/g, ' ');
+
+const story = (title: string, first: Spec, play: (world: World, ids: readonly string[]) => Promise<void>) =>
+  scenario(
+    title,
+    async (world) => {
+      await commit(world, first);
+      await world.settle(ID, 1_800);
+      await play(world, idsOf(world, ID));
+    },
+    { models: true, alone: true },
+  );
+
+describe('a pair that declares one member', () => {
+  for (const [how, exitCode] of [
+    ['fails', 1],
+    ['reports a success and removes nobody', 0],
+  ] as const)
+    story(`keeps both while the drain ${how}`, etcd(2), async (world, ids) => {
+      const wrong = watchMajority(world, 'etcd', 1);
+      const repair = onNodes(world, /drain/, 'holdfast: cannot remove it', exitCode);
+      await commit(world, etcd(1));
+      await world.advance(900);
+      expect(idsOf(world, ID)).toEqual(ids);
+      expect(await status(world)).toMatch(/blocked.*still in the member list/);
+      repair();
+      await world.settle(ID, 900);
+      expect([idsOf(world, ID).length, wrong]).toEqual([1, []]);
+    });
+
+  story('keeps both after a failed drain under OnFailure: continue', manager({}), async (world, [old]) => {
+    onNodes(world, /drain/, 'holdfast: cannot remove it', 1);
+    await commit(world, manager({ MaxSurge: 1, OnFailure: 'continue' }, { run: NEW }));
+    await world.advance(400);
+    expect(await told(world, ID, 'instance.kept')).not.toEqual([]);
+    expect(idsOf(world, ID)).toContain(old);
+  });
+
+  story('drains in spite of SkipBeforeInstanceDestroy', manager({}), async (world, ids) => {
+    const wrong = watchMajority(world, 'swarm', 1);
+    const spec = manager({ MaxSurge: 1, SkipBeforeInstanceDestroy: 'drain' }, { run: NEW });
+    expect(await commit(world, spec)).toContain('after its successor has joined');
+    await world.settle(ID, 900);
+    expect(idsOf(world, ID)).not.toEqual(ids);
+    expect(wrong).toEqual([]);
+  });
+
+  story('returns to the old member in a rollback', manager({}), async (world, ids) => {
+    await commit(world, manager({ MaxSurge: 1, Count: 20 }, { run: NEW }));
+    await world.until('two members', () => clusterOf(world, 'swarm').members.length === 2, 600);
+    await holdfast(world, `group rollback ${ID} --yes`);
+    await world.settle(ID, 900);
+    expect([idsOf(world, ID), clusterOf(world, 'swarm').decides]).toEqual([ids, true]);
+  });
+
+  story('keeps the drained member if the other is terminated meanwhile', etcd(2), async (world) => {
+    await commit(world, etcd(1, { properties: { Hooks: { BeforeEnd: { Timeout: '3m' } } } }));
+    await world.advance(60);
+    const [staying, leaving] = PET_ADDRESSES.map(
+      (at) => world.members(ID).find((it) => it.privateIp === at)?.id,
+    );
+    world.others.terminate(staying ?? '');
+    await world.advance(400);
+    expect(idsOf(world, ID)).toContain(leaving);
+  });
+
+  const own = { plugin: 'cluster', flavor: COMMANDS };
+  story('stays a pair with the flavor cluster, as its plan says', etcd(3, own), async (world) => {
+    expect(await commit(world, etcd(1, own))).toContain('The shrink stops at two members');
+    await world.advance(300);
+    expect(idsOf(world, ID)).toHaveLength(2);
+  });
+});
+
+describe('AllowQuorumLoss', () => {
+  const properties = { Updating: { AllowQuorumLoss: true } };
+  const instance = { Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 10 } } } };
+
+  for (const [title, size, more] of [
+    ['a declared pair', 2, {}],
+    ['one member with volumes', 1, { instance }],
+  ] as const)
+    story(`is needed to roll ${title}`, etcd(size, more), async (world, ids) => {
+      expect(await commit(world, etcd(size, { ...more, run: NEW }))).toContain(
+        `A quorum of ${size} cannot lose a member: it rolls only with Updating.AllowQuorumLoss`,
+      );
+      await world.advance(180);
+      expect(idsOf(world, ID)).toEqual(ids);
+      expect(await commit(world, etcd(size, { ...more, run: NEW, properties }))).not.toMatch(
+        /cannot lose|last copy/,
+      );
+      await world.settle(ID, 1_800);
+      expect(idsOf(world, ID).filter((id) => ids.includes(id))).toEqual([]);
+    });
+
+  story('lets a user terminate the last copy by its name', etcd(1, { properties }), async (world, [only]) => {
+    await holdfast(world, `group destroy-instance ${ID} ${only} --yes`);
+    await world.advance(120);
+    expect(idsOf(world, ID)).not.toContain(only);
+  });
+
+  story('does not silence the plan for a Lifetime', etcd(1), async (world) => {
+    expect(await commit(world, etcd(1, { properties: { ...properties, Lifetime: '1d' } }))).toContain(
+      'last copy',
+    );
+  });
+
+  const plugin = 'kubernetes/manager';
+  story(
+    'keeps a Kubernetes manager whose address is the endpoint',
+    manager({}, { plugin }),
+    async (world, [founder]) => {
+      const Updating = { AllowQuorumLoss: true, MaxSurge: 1, MaxUnavailable: 0 };
+      expect(await commit(world, manager(Updating, { plugin, run: NEW }))).toContain('has an Endpoint');
+      await world.advance(400);
+      expect(await status(world)).toContain('has an Endpoint');
+      await holdfast(world, `group rollback ${ID} --yes`);
+      await world.settle(ID, 900);
+      expect(idsOf(world, ID)).toEqual([founder]);
+    },
+  );
+});
