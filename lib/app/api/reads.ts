@@ -92,7 +92,7 @@ const READS_AT_ONCE = 25;
 
 /** The index has no history, so the record of a group that would offer a rollback is read. */
 const withSignatures = async (runtime: Runtime, group: GroupSummary): Promise<GroupSummary> =>
-  group.status.rollbackCheck === undefined
+  (group.status.rollbackCheck ?? group.status.toKeep) === undefined
     ? group
     : {
         ...group,

@@ -3,7 +3,9 @@ import type { GroupRecord, SteadyRevision } from '../../core/group/group-record.
 import { isOfPredecessor } from '../../core/revision/history.js';
 import { type RevisionHistory, rollbackTarget } from '../../core/revision/rollback-target.js';
 
-type Known = RevisionHistory & Pick<GroupRecord, 'id' | 'revision' | 'createdAgain'>;
+type Known = RevisionHistory &
+  Pick<GroupRecord, 'id' | 'revision' | 'createdAgain'> &
+  Partial<Pick<GroupRecord, 'status'>>;
 
 /** The default target of a rollback. @throws {RefusedError} naming the revisions to choose from, without those that `failed`. */
 export const revisionBefore = (record: Known, failed: readonly number[] = []): SteadyRevision => {
@@ -14,6 +16,11 @@ export const revisionBefore = (record: Known, failed: readonly number[] = []): S
 
 const refusal = (record: Known, why: string, failed: readonly number[]): RefusedError => {
   const { id, revision, history, configHash } = record;
+  const { toKeep } = record.status ?? {};
+  if (toKeep?.by === 'rollback')
+    return new RefusedError(
+      `nothing to roll back to: ${why}; to keep the revision that all healthy members run: holdfast group rollback ${id} ${toKeep.revision}`,
+    );
   const numbers = history
     .filter((entry) => entry.configHash !== configHash)
     .map(({ number }) => number)

@@ -11,8 +11,11 @@ import type { Runtime } from '../runtime.js';
 export const withSignedRollback = (
   runtime: Pick<Runtime, 'signers' | 'unsigned'>,
   record: GroupRecord | undefined,
-  status: GroupStatus,
+  given: GroupStatus,
 ): GroupStatus => {
+  const { toKeep, ...rest } = given;
+  const isRefused = record && toKeep?.by === 'rollback' && !isStillSigned(runtime, record, toKeep.revision);
+  const status = isRefused ? rest : given;
   if (record === undefined || status.rollbackCheck?.why !== undefined) return status;
   const target = rollbackTarget(record);
   if ('why' in target || isStillSigned(runtime, record, target.number)) return status;

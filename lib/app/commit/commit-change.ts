@@ -116,7 +116,17 @@ export const entryOf = (
 
 const lifecycleChange = (
   { origin, naming }: CommitRequest,
-  { record, before, adoption, revision, rolls, looksUp, fallbackLimit, documentSize }: Proposal,
+  {
+    record,
+    before,
+    adoption,
+    revision,
+    rolls,
+    looksUp,
+    fallbackLimit,
+    barredConfigs,
+    documentSize,
+  }: Proposal,
   entry: CommittedRevision,
   now: Instant,
 ): RevisionChange =>
@@ -133,6 +143,7 @@ const lifecycleChange = (
       looksUp,
       documentSize,
       fallbackLimit,
+      barredConfigs,
       adopts: [...adoption.ids, ...(adoption.ending ?? [])],
       naming,
     },

@@ -9,7 +9,7 @@ import { sizedNow } from '../window/limits-in-force.js';
 import { withAdoptedSize } from './adopted-size.js';
 import { type Adoption, findAdoption } from './adoption.js';
 import type { Fallback } from './commit-fallback.js';
-import { commitFallback } from './commit-fallback.js';
+import { barredConfigs, commitFallback } from './commit-fallback.js';
 import { type Compared, compareMembers } from './compare-members.js';
 import type { Draft } from './draft-revision.js';
 import { explainAside } from './explain/explain-aside.js';
@@ -38,6 +38,7 @@ export interface CommitEffects extends Draft {
   readonly headline: string;
   readonly aside: Findings;
   readonly fallback: Fallback | undefined;
+  readonly barredConfigs: GroupRecord['barredConfigs'];
   readonly leap: string | undefined;
   readonly unsigned: string | undefined;
 }
@@ -90,6 +91,7 @@ export const commitEffects = async (runtime: Runtime, asked: Draft): Promise<Com
     headline,
     aside,
     fallback: await commitFallback(runtime, draft, records, declaredSize(allocation)),
+    barredConfigs: await barredConfigs(runtime, draft, records),
     leap,
     unsigned,
   };

@@ -1,4 +1,5 @@
-import type { FallbackLimit } from '../../core/group/group-record.js';
+import type { ConfigHash } from '../../core/base/ids.js';
+import type { FallbackLimit, GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import { isPresent } from '../../core/member/instance.js';
 import { fallbackLimitOf } from '../../core/revision/fallback-limit.js';
@@ -35,11 +36,37 @@ export const commitFallback = async (
   if (revision === undefined) return undefined;
   // A commit that keeps the config, such as a scale, does not lift the limit.
   const earlier = before.spec.configHash === spec.configHash ? fallbackLimitOf(record) : undefined;
-  const mayUse =
-    !origin.limitsFallback &&
-    isStillSigned(runtime, record, number) &&
-    (runtime.team === undefined || launchRefusal(runtime, runtime.team, revision) === undefined);
-  if (mayUse && earlier === undefined) return { revision, limit: undefined };
+  if (mayUse(runtime, record, origin, revision) && earlier === undefined)
+    return { revision, limit: undefined };
   const running = members.filter((it) => isPresent(it) && it.configHash === configHash).length;
   return { revision, limit: { configHash, instances: Math.min(size, earlier ?? running) } };
+};
+
+const mayUse = (
+  runtime: Runtime,
+  record: GroupRecord,
+  origin: Draft['origin'],
+  revision: Revision,
+): boolean =>
+  !origin.limitsFallback &&
+  isStillSigned(runtime, record, revision.number) &&
+  (runtime.team === undefined || launchRefusal(runtime, runtime.team, revision) === undefined);
+
+/** A cluster may heal from any revision that its members run, so the same decision is stored for each of them. */
+export const barredConfigs = async (
+  runtime: Runtime,
+  { record, before, revision: { spec, quorum }, origin }: Draft,
+  members: readonly InstanceRecord[],
+): Promise<readonly ConfigHash[] | undefined> => {
+  if (record === undefined || quorum === undefined) return undefined;
+  const inUse = new Set([record.configHash, ...members.filter(isPresent).map((it) => it.configHash)]);
+  const earlier = before?.spec.configHash === spec.configHash ? record.barredConfigs : undefined;
+  const barred: ConfigHash[] = [];
+  for (const { number, specHash, configHash } of record.history) {
+    if (configHash === spec.configHash || !inUse.delete(configHash)) continue;
+    const revision = await readableRevision(runtime, { id: record.id, specHash, revision: number });
+    if (earlier?.includes(configHash) || (revision && !mayUse(runtime, record, origin, revision)))
+      barred.push(configHash);
+  }
+  return barred.length === 0 ? undefined : barred;
 };

@@ -43,7 +43,11 @@ export const finishCommit = async (own: Runtime, id: string, invocation: Invocat
         {
           ...request,
           ...requestId,
-          origin: originOf(commit, proposal.stored, proposal.fallbackLimit && true),
+          origin: originOf(
+            commit,
+            proposal.stored,
+            (proposal.fallbackLimit ?? proposal.barredConfigs) && true,
+          ),
         },
         proposal,
         'open',

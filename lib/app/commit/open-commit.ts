@@ -48,13 +48,13 @@ export const openCommit = async (
     startedAt,
     until: startedAt + WRITING_MS + MARGIN_MS,
     groups: changing.map(
-      ({ parsed, record, revision, fallbackLimit, documentSize, origin: { reverts } }) => ({
+      ({ parsed, record, revision, fallbackLimit, barredConfigs, documentSize, origin: { reverts } }) => ({
         id: parsed.spec.id,
         specHash: revision.specHash,
         before: record?.revision ?? 0,
         ...(record === undefined ? {} : { watch: record.watch }),
         ...(documentSize === undefined ? {} : { documentSize }),
-        ...(fallbackLimit === undefined ? {} : { limitsFallback: true as const }),
+        ...((fallbackLimit ?? barredConfigs) === undefined ? {} : { limitsFallback: true as const }),
         ...(reverts === undefined ? {} : { reverts: true as const }),
         ...fileOf(parsed),
         ...markOf(parsed),

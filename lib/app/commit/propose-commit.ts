@@ -43,6 +43,7 @@ export interface Proposal {
   /** The commit uses newly resolved aliases instead of the pinned values. */
   readonly looksUp: boolean;
   readonly fallbackLimit?: FallbackLimit;
+  readonly barredConfigs?: GroupRecord['barredConfigs'];
   /** The number of instances terminated at once, if that exceeds the budget. */
   readonly destroys: number;
   /** The warning for growth so large that it may be a typo. */
@@ -92,6 +93,7 @@ const proposalOf = (
     isRollback: commit.origin.name === 'rollback' || 'remaining' in (commit.origin.stack ?? {}),
     rolls: before !== undefined && commit.rollsAnew,
     fallbackLimit: commit.fallback?.limit,
+    barredConfigs: commit.barredConfigs,
     looksUp: !commit.isPinned,
     destroys: beyondBudget(commit.was, commit.becomes, commit.members.filled),
     leap,

@@ -25,6 +25,7 @@ export interface Commit {
   /** The commit has resolved the spec's aliases again. */
   readonly looksUp: boolean;
   readonly fallbackLimit?: FallbackLimit;
+  readonly barredConfigs?: GroupRecord['barredConfigs'];
   /** The `Size` in the user's document; absent if the commit is derived from a stored revision. */
   readonly documentSize?: number;
   readonly adopts: readonly InstanceId[];
@@ -61,6 +62,7 @@ export const commitFields = (
     rolls: rolls || (before !== undefined && record?.rolls) ? true : undefined,
     rollsSince: rolls ? revision.number : before && record?.rollsSince,
     fallbackLimit: commit.fallbackLimit,
+    barredConfigs: commit.barredConfigs,
     restartBefore: restartOf(record, commit),
     ...(commit.looksUp ? { lookedUp: lookedUpBy(record, commit) } : {}),
     ...lastDocumentAfter(record, commit),

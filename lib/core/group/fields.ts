@@ -57,6 +57,7 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   skipsHooks: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   basis: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   rolls: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
+  barredConfigs: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   fallbackLimit: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   rollsSince: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   restartBefore: { writer: 'command', unwatch: 'kept', destroy: 'reset' },

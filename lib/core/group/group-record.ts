@@ -187,6 +187,8 @@ export interface GroupRecord extends UnwatchMemory {
   readonly rollsSince?: number;
   /** Set if the committer could not roll back to the steady revision. */
   readonly fallbackLimit?: FallbackLimit;
+  /** Earlier configs that members of a cluster run, and that the last committer may not use. */
+  readonly barredConfigs?: readonly ConfigHash[];
   /** Instances launched before this time are outdated, whatever their config (`group restart`). */
   readonly restartBefore?: Instant;
   /**

@@ -102,6 +102,8 @@ export interface StatusReport {
   readonly failedImage?: string;
   /** Set while a problem could be ended by a rollback. */
   readonly rollbackCheck?: RollbackCheck;
+  /** Set while a cluster's rollout is suspended, and a successor has failed. */
+  readonly toKeep?: Problem['toKeep'];
   readonly unconvergedSince?: Instant;
   /** Since when the group has had problems that raise the alarm `GroupsDivergent`, or the divergence that led to them. Read it with `troubledSince`. */
   readonly alarmingSince?: Instant;

@@ -189,6 +189,7 @@ const BOUNDS: { readonly [Key in ListAttribute]: Bound<Key> | 'claimed' | 'few' 
   stackResources: 'few',
   stackUpdates: 'few',
   triedImages: 'few',
+  barredConfigs: 'few',
 };
 
 /** A short list has room for whole texts. */

@@ -27,7 +27,7 @@ export interface Observation {
   readonly duplicates?: Duplicates;
   /** The last revision that converged, if it differs from the declared one. */
   readonly steady?: Revision;
-  /** Other revisions that terminated pets last ran, while a rollout is open. */
+  /** Other revisions that terminated pets last ran, or that all healthy members of a cluster run, while a rollout is open. */
   readonly earlier?: readonly Revision[];
   /** An unused random id, for a rollout that the plan may begin; without one, none begins. */
   readonly freshId?: RolloutId;

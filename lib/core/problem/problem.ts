@@ -14,6 +14,8 @@ export interface Problem {
   readonly instance?: string;
   /** `group rollback` has a revision to return to. */
   readonly canRollBack?: true;
+  /** The revision that all healthy members of a cluster run, and the command that keeps it. */
+  readonly toKeep?: { readonly revision: number; readonly by: 'resume' | 'rollback' };
 }
 
 /** The alarms that a group's problems raise. `GroupsDivergent` waits for `divergenceMinutes`, and the others fire at once. */

@@ -7,14 +7,18 @@ const OF_ROLLOUT: readonly ProblemName[] = ['rollout failed', 'rollout stuck', '
 /** Adds what the last pass found out about the rollout and about a rollback. A rollback that is known to fail is not offered. */
 export const withDiagnosis = (
   problem: Problem,
-  { rolloutCause, rollbackCheck, failedImage }: StatusReport,
+  { rolloutCause, rollbackCheck, failedImage, toKeep }: StatusReport,
 ): Problem => {
   const because: Cause | undefined = OF_ROLLOUT.includes(problem.name) ? rolloutCause : undefined;
   const isOfImage = failedImage !== undefined && ['rollout failed', 'rolled back'].includes(problem.name);
   const withImage = isOfImage
     ? { ...problem, cause: { resource: failedImage, ...causeOf(problem) } }
     : problem;
-  const explained = because === undefined ? withImage : { ...problem, because };
+  const isOfRevision = OF_ROLLOUT.includes(problem.name) || causeOf(problem).kind === 'never-healthy';
+  const explained = {
+    ...(because === undefined ? withImage : { ...problem, because }),
+    ...(isOfRevision && toKeep && { toKeep }),
+  };
   if (!problem.canRollBack || rollbackCheck?.why === undefined) return explained;
   const { canRollBack: _, ...rest } = explained;
   return { ...rest, why: `${problem.why}; a rollback would not help: ${rollbackCheck.why}` };

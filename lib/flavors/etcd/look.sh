@@ -35,7 +35,7 @@ if ! read -r cluster self leader learner alarms < <(status 127.0.0.1 with-alarms
   [ "$code" != 3 ] || [ -n "$own" ] || printf 'unfounded\nend 1\n'
   step=$(lack || cat /run/holdfast-etcd.stage 2>/dev/null || echo 'has not started')
   [ "$step" != 'is a voter' ] || step='etcd does not answer'
-  [[ $step != etcd* ]] || step+=$(server_error holdfast-etcd /var/log/holdfast-etcd.log '( C \| |^panic: |"level":"(fatal|panic)".*?"msg":")\K.*')
+  [[ $step != etcd* && $step != 'is joining'* ]] || step+=$(server_error holdfast-etcd /var/log/holdfast-etcd.log '( C \| |^panic: |"level":"(fatal|panic)".*?"msg":")\K.*')
   say "$step"
   exit 66
 fi

@@ -243,6 +243,7 @@ const lists = (claims: Claims, terminations: number) => {
     finished: many(HISTORY_KEPT + 5, Number),
     untried: many(HISTORY_KEPT + 5, Number),
     triedImages: many(8, instance),
+    barredConfigs: many(15, hash),
     stackResources: many(STACK_RESOURCES_KEPT, () => ({
       id: 'f'.repeat(32),
       document: 'f'.repeat(16),

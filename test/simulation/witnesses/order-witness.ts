@@ -1,7 +1,7 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isLive } from '../../../lib/core/member/instance.js';
+import { isLive, isPresent } from '../../../lib/core/member/instance.js';
 import {
   type LaunchOrder,
   type Order,
@@ -260,6 +260,23 @@ const isAsItLastRan = ({ table }: OrderWitnessParts, group: GroupRecord, order: 
   return last?.destroyedByUs === true && last.everHealthy && last.configHash === order.configHash;
 };
 
+/** An older version may be unable to join. So after a failed launch, and until its rollout is no longer held, a cluster may get the config of all its healthy members. */
+const isAsClusterRuns = (
+  { table, truth }: OrderWitnessParts,
+  group: GroupRecord,
+  order: LaunchOrder,
+): boolean => {
+  if (!['paused', 'stopped', 'failed'].includes(group.rollout?.status ?? '')) return false;
+  const records = [...(table.instances.get(group.id)?.values() ?? [])].map(({ value }) => value);
+  const healthy = records.filter((it) => isPresent(it) && it.everHealthy && it.health === 'healthy');
+  return (
+    (group.backoff.failures + (group.fallbackBackoff?.failures ?? 0) > 0 ||
+      records.some((it) => !it.everHealthy)) &&
+    healthy.some(({ id }) => truth.clusterOf(id)?.members.some((it) => it.instance === id && it.votes)) &&
+    healthy.every(({ configHash }) => configHash === order.configHash)
+  );
+};
+
 const checkLaunches = (
   parts: OrderWitnessParts,
   group: GroupRecord,
@@ -274,7 +291,9 @@ const checkLaunches = (
   for (const order of added)
     check(
       'revision',
-      hashes.includes(order.configHash) || isAsItLastRan(parts, group, order),
+      hashes.includes(order.configHash) ||
+        isAsItLastRan(parts, group, order) ||
+        isAsClusterRuns(parts, group, order),
       () => `${name}: ordered ${order.configHash}, declared is ${group.configHash}`,
     );
   // An undeclared instance that EC2 refuses to terminate holds no slot.

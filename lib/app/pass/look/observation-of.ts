@@ -4,6 +4,7 @@ import type { SteadyRevision } from '../../../core/group/group-record.js';
 import type { Observation } from '../../../core/group/observation.js';
 import { isPresent } from '../../../core/member/instance.js';
 import { isOfPredecessor } from '../../../core/revision/history.js';
+import { runningRevision } from '../../../core/revision/running-revision.js';
 import { isHeld, isRolling } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { onDeclaredInterfaces } from '../../../core/spec/interface-places.js';
@@ -75,7 +76,7 @@ export const steadyRevision = async (state: Loaded): Promise<Revision | undefine
   return steady === undefined || steady.specHash === specHash ? undefined : formerRevision(state, steady);
 };
 
-/** The revisions of terminated pets, other than the declared and the steady one, as far as the history lists them. */
+/** The revisions of terminated pets and of a cluster's healthy members, other than the declared and the steady one, as far as the history lists them. */
 export const earlierRevisions = async (state: PassState): Promise<readonly Revision[]> => {
   const { rollout, history, configHash, steady } = state.group;
   if (!isRolling(rollout) && !isHeld(rollout)) return [];
@@ -85,11 +86,22 @@ export const earlierRevisions = async (state: PassState): Promise<readonly Revis
   for (const entry of history) {
     if (isOfPredecessor(state.group, entry.number)) break;
     if (entry.configHash === configHash || entry.configHash === steady?.configHash) continue;
-    // A config that a rollback has left is never launched again.
+    // No pet returns with a config that a rollback has left.
     const revision = hashes.delete(entry.configHash) && !entry.left && (await formerRevision(state, entry));
     if (revision) revisions.push(revision);
   }
-  return revisions;
+  const running = await earlierRunning(state);
+  return running === undefined || revisions.some(({ number }) => number === running.number)
+    ? revisions
+    : [...revisions, running];
+};
+
+const earlierRunning = async (state: PassState): Promise<Revision | undefined> => {
+  const { group, revision, records } = state;
+  const { entry, isDeclared } = runningRevision(group, revision, records) ?? {};
+  if (entry === undefined || isDeclared) return undefined;
+  const isSteady = entry.configHash === group.steady?.configHash && entry.configHash !== group.configHash;
+  return isSteady ? undefined : formerRevision(state, entry);
 };
 
 export const formerRevision = async (

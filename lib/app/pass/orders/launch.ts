@@ -21,6 +21,7 @@ import {
 import { afterSuccess, withHolds } from '../../../core/plan/launch/holds.js';
 import { type LaunchMemory, recordRefusal } from '../../../core/plan/launch/record-refusal.js';
 import { candidateNote } from '../../../core/revision/candidate.js';
+import { fallbackOf } from '../../../core/revision/untried.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { publishEvents } from '../../publish-events.js';
 import { earlierRevisions, steadyRevision } from '../look/observation-of.js';
@@ -107,8 +108,11 @@ const revisionOf = async (state: PassState, order: LaunchOrder): Promise<Revisio
     return order.afterRestart === restartBefore && state.revision.spec.configHash === configHash
       ? state.revision
       : undefined;
-  if (order.configHash === steady?.configHash) return steadyRevision(state);
-  return (await earlierRevisions(state)).find(({ spec }) => spec.configHash === order.configHash);
+  const earlier = (await earlierRevisions(state)).find(({ spec }) => spec.configHash === order.configHash);
+  if (order.configHash !== steady?.configHash) return earlier;
+  // After the rollback of a `Refresh`, the steady revision has the declared images.
+  const own = await steadyRevision(state);
+  return fallbackOf(state.group, state.revision, own) ?? earlier ?? own;
 };
 
 /**

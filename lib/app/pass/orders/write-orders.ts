@@ -187,7 +187,9 @@ const launchOrder = async (
   launches.set(key, launch);
   const rollout = action.steady || action.warm || action.standIn === 'probe' ? undefined : rollingOf(state);
   const { subnet, zone, instanceType, market } = action;
-  const afterRestart = predatesRestart(state, action) ? BEFORE_RESTART : state.group.restartBefore;
+  const isEarlierImage = action.earlier !== undefined && revision.spec.configHash === state.group.configHash;
+  const afterRestart =
+    isEarlierImage || predatesRestart(state, action) ? BEFORE_RESTART : state.group.restartBefore;
   return {
     kind: 'launch',
     id: orderId(state.runtime.random.id()),

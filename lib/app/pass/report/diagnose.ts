@@ -9,6 +9,7 @@ import { causeOf, type Problem } from '../../../core/problem/problem.js';
 import { candidatesOf } from '../../../core/revision/candidate.js';
 import { checkedKey } from '../../../core/revision/checked-revision.js';
 import { rollbackTarget } from '../../../core/revision/rollback-target.js';
+import { revisionToKeep } from '../../../core/revision/running-revision.js';
 import { openOrderCause } from '../orders/open-errors.js';
 import type { PassState } from '../pass-state.js';
 import { checkRollback } from './check-rollback.js';
@@ -75,7 +76,7 @@ export const diagnoseRollout = async (
   { rollout }: GroupStatus,
   diagnosed: readonly Problem[],
   now: Instant,
-): Promise<Pick<GroupStatus, 'rolloutCause' | 'rollbackCheck'>> => {
+): Promise<Pick<GroupStatus, 'rolloutCause' | 'rollbackCheck' | 'toKeep'>> => {
   if (state.group.watch !== 'watched') return {};
   const problem = rollout?.problem;
   const specific = problem && (await causeOfRollout(state, problem, now));
@@ -86,7 +87,12 @@ export const diagnoseRollout = async (
   const { failures = 0, cause } = state.group.fallbackBackoff ?? {};
   const isShared = problem?.name === 'rollout failed' && failures > 0 && cause?.kind === 'never-healthy';
   const rolloutCause = specific ?? (isShared ? { kind: 'members-failing' as const } : undefined);
-  return { ...(rolloutCause && { rolloutCause }), ...(rollbackCheck && { rollbackCheck }) };
+  const toKeep = revisionToKeep(state.group, state.revision, state.records);
+  return {
+    ...(toKeep && { toKeep }),
+    ...(rolloutCause && { rolloutCause }),
+    ...(rollbackCheck && { rollbackCheck }),
+  };
 };
 
 const causeOfRollout = async (

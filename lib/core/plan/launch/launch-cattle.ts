@@ -26,6 +26,7 @@ import {
   type LaunchSource,
   launchSources,
   noMoreDeclared,
+  sourceFields,
   steadySource,
 } from './launch-revision.js';
 import { answeringPools, subnetsForStandIns } from './silent-subnets.js';
@@ -257,7 +258,6 @@ const launchFrom = (
   const first = choose(preferred);
   const chosen = first.length > 0 || preferred === allowed ? first : choose(allowed);
   const missing = source.count - total(chosen);
-  const steady = source.steady ? { steady: source.steady } : {};
   const isProbe = source.row.pace === 'probe' && isProbing(situation, source.revision);
   const standIn = isProbe ? 'probe' : source.row.standIn;
   const actions = chosen.flatMap(({ pool, count: share, note, spotFull }) =>
@@ -266,7 +266,7 @@ const launchFrom = (
         kind: 'launch',
         count: chunk,
         ...placeOf(pool),
-        ...steady,
+        ...sourceFields(situation, source),
         ...(standIn && { standIn }),
         ...(spotFull && { spotFull }),
         reason: `${why}${isProbe ? '; a probe of the open breaker' : ''}${source.note}${note}`,

@@ -7,6 +7,7 @@
  * 3. A held rollout has terminated a healthy pet: it returns with the revision that it last ran.
  * 4. The declared revision is untried, or its rollout is halted: the warm pool is kept at the steady revision.
  * 5. The breaker is open, and no new instance of the declared revision works: failed members get stand-ins of the steady revision.
+ * 6. A cluster's rollout is held, and a successor has failed: launches alternate with the revision that the healthy members run.
  *
  * None of these applies to a rollback whose target works (`rollback-room.ts`).
  * The group does not grow from a steady revision that its committer could not roll back to (`fallbackRoom`).
@@ -17,11 +18,13 @@ import type { Classified } from '../../member/classify.js';
 import type { Plan } from '../../plan.js';
 import { candidatesOf } from '../../revision/candidate.js';
 import { fallbackLimitOf } from '../../revision/fallback-limit.js';
+import { leftRevision } from '../../revision/history.js';
 import { rolloutFacts } from '../../rollout/rollout-facts.js';
 import { isHeld, waitsForApproval } from '../../rollout.js';
 import type { Revision } from '../../spec/group-spec.js';
 import { type Blocker, deferred, launchWait, type Wait } from '../../wait.js';
 import { type Roll, type Situation, staying } from '../situation.js';
+import { alternateRevision } from './alternate-revision.js';
 import { areAllRefused } from './holds.js';
 import { fillsFromTarget } from './rollback-room.js';
 import { poolsForPet } from './successors.js';
@@ -36,6 +39,12 @@ export interface LaunchSource {
   readonly note: string;
 }
 
+/** The fields by which a launch names its revision. */
+export const sourceFields = (situation: Situation, { revision, steady }: LaunchSource) => {
+  if (steady) return { steady };
+  return revision === situation.revision ? {} : { earlier: revision.number };
+};
+
 /**
  * Divides launches among revisions, after those that are `planned` already. While a rollout is held or its phase allows no more of the
  * declared revision, the rest comes from the steady revision, so that repairs never spread an unproved config. Without a steady revision
@@ -47,6 +56,11 @@ export const launchSources = (
   planned: readonly LaunchSource[] = [],
 ): { readonly sources: readonly LaunchSource[]; readonly waits: readonly Wait[] } => {
   const { roll, steady, revision } = situation;
+  const running = count > 0 ? alternateRevision(situation) : undefined;
+  if (running !== undefined) {
+    const note = `, from revision ${running.number}, which all healthy members run`;
+    return { sources: [{ count, revision: running, note }], waits: [] };
+  }
   const used = (of: Revision) => planned.reduce((sum, it) => (it.revision === of ? sum + it.count : sum), 0);
   const fresh = roll === undefined ? count : Math.min(count, roll.room - used(revision));
   const rest = count - fresh;
@@ -129,6 +143,8 @@ export const lastRunRevision = (
 ): Revision | undefined => {
   if (!ended?.member.destroyedByUs || ended.member.health !== 'healthy') return undefined;
   const { configHash, logicalId } = ended.member;
+  // `earlier` may have these for `alternateRevision`.
+  if (configHash === group.configHash || (configHash && leftRevision(group, configHash))) return undefined;
   const revision = observed.earlier?.find(({ spec }) => spec.configHash === configHash);
   if (revision === undefined || logicalId === undefined) return undefined;
   const pools = candidatesOf(revision, poolsForPet(logicalId, revision, group.volumes ?? []));

@@ -28,6 +28,7 @@ import {
   lastRunSource,
   launchSources,
   noMoreDeclared,
+  sourceFields,
 } from './launch-revision.js';
 import { launchesBlocker } from './never-listed.js';
 import { seedFirst } from './seed-first.js';
@@ -96,8 +97,6 @@ const launchPets = (situation: Situation): PartialPlan => {
     }
     const why = `${slot} has no instance${lastEndedNote(ended.get(slot))}`;
     const reason = `${why}${source.note}${chosen.note}`;
-    const steady = source.steady ? { steady: source.steady } : {};
-    const earlier = source.steady || revision === situation.revision ? {} : { earlier: revision.number };
     return [
       {
         kind: 'launch',
@@ -105,8 +104,7 @@ const launchPets = (situation: Situation): PartialPlan => {
         slot,
         ...placeOf(chosen.pool),
         ...(chosen.spotFull && { spotFull: true }),
-        ...steady,
-        ...earlier,
+        ...sourceFields(situation, source),
         reason,
       },
     ];

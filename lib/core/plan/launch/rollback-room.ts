@@ -2,7 +2,7 @@
 
 import { currentRollback } from '../../revision/rollback-target.js';
 import { isHeld, isRolling } from '../../rollout.js';
-import type { Pool } from '../../spec/group-spec.js';
+import type { Pool, Revision } from '../../spec/group-spec.js';
 import { LAUNCH_SKEW_MS } from '../breaker.js';
 import { emptySlots, inBucket, type Situation } from '../situation.js';
 import { poolChooser } from './choose-pools.js';
@@ -43,8 +43,14 @@ export const trustsTarget = (situation: Situation): boolean => {
 
 /** A refusal or a lack of capacity counts only until its next retry is due. */
 const canLaunch = (situation: Situation): boolean => {
-  const { group, revision, allocation, backoff, now } = situation;
+  const { revision, backoff, now } = situation;
   if (backoff.instance === undefined && !now.reached(backoff.notBefore)) return false;
+  return hasOpenPools(situation, revision);
+};
+
+/** Whether each empty place has a pool of this revision that no hold closes. */
+export const hasOpenPools = (situation: Situation, revision: Revision): boolean => {
+  const { group, allocation } = situation;
   const fits = (pools: readonly Pool[]) =>
     group.noRoom.length === 0
       ? pools.length > 0

@@ -7,7 +7,15 @@ import { GROUP_ADVICE } from './group-advice.js';
 import { LAUNCH_ADVICE } from './launch-advice.js';
 import { LEADER_ADVICE } from './leader-advice.js';
 import { MEMBER_ADVICE } from './member-advice.js';
-import { type Advice, describe, type Step, type Surroundings } from './step.js';
+import {
+  type Advice,
+  describe,
+  type Incident,
+  resumeRollout,
+  run,
+  type Step,
+  type Surroundings,
+} from './step.js';
 
 export const ADVICE: Advice<CauseKind> = {
   ...LAUNCH_ADVICE,
@@ -18,6 +26,11 @@ export const ADVICE: Advice<CauseKind> = {
   ...GROUP_ADVICE,
 };
 
+const keepRevision = (it: Incident, { revision, by }: NonNullable<Problem['toKeep']>): Step => {
+  const does = `keeps revision ${revision}, which all healthy members run; another version may be unable to join them`;
+  return by === 'resume' ? resumeRollout(it, does) : run(`group rollback ${it.group} ${revision}`, does);
+};
+
 /** The steps that end a problem, safest first. A later release may have stored a cause that this one does not know. */
 export const stepsFor = (problem: Problem, where: Surroundings): readonly Step[] => {
   const { instance, canRollBack, name, why } = problem;
@@ -25,7 +38,9 @@ export const stepsFor = (problem: Problem, where: Surroundings): readonly Step[]
   const cause = causeOf(problem);
   const advice = Object.hasOwn(ADVICE, cause.kind) ? ADVICE[cause.kind] : ADVICE.unknown;
   const incident = { ...cause, ...where, instance, canRollBack, because };
-  const steps = advice(incident).flatMap((step) => step || []);
+  const keep = problem.toKeep && keepRevision(incident, problem.toKeep);
+  const usual = advice(incident).flatMap((step) => step || []);
+  const steps = keep ? [keep, ...usual.filter(({ command }) => command !== keep.command)] : usual;
   // Clients drop the AWS CLI's reads where they cannot run, so those do not count as a first step.
   const first = steps.find(({ kind, command }) => kind !== 'inspect' || !command?.startsWith('aws '));
   return first?.risk ? [describe(incident), ...steps] : steps;

@@ -1,0 +1,39 @@
+import { isPresent } from '../../member/instance.js';
+import { runningRevision } from '../../revision/running-revision.js';
+import { fallbackOf } from '../../revision/untried.js';
+import type { Revision } from '../../spec/group-spec.js';
+import type { Situation } from '../situation.js';
+import { hasOpenPools } from './rollback-room.js';
+
+/**
+ * The revision that all healthy members of a cluster run, if it is its turn: another revision has failed since its own last attempt.
+ * The turns alternate because either may be broken, and the other one's back-off paces both.
+ */
+export const alternateRevision = (situation: Situation): Revision | undefined => {
+  const { group, revision: declared, observed, fallback, backoff, fallbackBackoff } = situation;
+  const running = runningRevision(group, declared, observed.members);
+  if (running === undefined) return undefined;
+  const { entry, isDeclared, isRunBy } = running;
+  if (
+    !isDeclared &&
+    (entry.configHash === fallback?.spec.configHash || group.barredConfigs?.includes(entry.configHash))
+  )
+    return undefined;
+  const revision = isDeclared
+    ? declared
+    : fallbackOf(
+        group,
+        declared,
+        observed.earlier?.find(({ number }) => number === entry.number),
+      );
+  const others = (isDeclared ? [fallbackBackoff] : [backoff, fallbackBackoff]).filter(
+    ({ failures }) => failures > 0,
+  );
+  if (revision === undefined || others.length === 0) return undefined;
+  const failedAt = Math.max(...others.map(({ lastAt }) => lastAt));
+  // Launch times are compared with each other where possible, since EC2 has its own clock.
+  const failed = observed.members.filter((it) => !it.everHealthy && (it.failureCounted || !isPresent(it)));
+  const last = failed.find(({ id }) => others.some((it) => it.lastAt === failedAt && it.instance === id));
+  const hasTried = failed.some((it) => isRunBy(it) && it.launchedAt > (last?.launchedAt ?? failedAt - 1000));
+  return hasTried || !hasOpenPools(situation, revision) ? undefined : revision;
+};

@@ -1,0 +1,58 @@
+import type { CommittedRevision, GroupRecord } from '../group/group-record.js';
+import { type InstanceRecord, isPresent } from '../member/instance.js';
+import { differsFromDeclared } from '../member/outdated.js';
+import type { Problem } from '../problem/problem.js';
+import { isHeld } from '../rollout.js';
+import type { Revision } from '../spec/group-spec.js';
+import { isOfPredecessor } from './history.js';
+
+/** The revision that all healthy members of a cluster run. */
+export interface RunningRevision {
+  readonly entry: CommittedRevision;
+  readonly isDeclared: boolean;
+  readonly isRunBy: (member: InstanceRecord) => boolean;
+}
+
+/**
+ * Software may refuse its older version once the last old member has left, as etcd does. The revision that the members run is then the
+ * only one that can join. It is absent unless the rollout is suspended, and for other groups, where a shared outage would spread a
+ * release (docs/internals/protocol/clusters.md#one-way-upgrades).
+ */
+export const runningRevision = (
+  group: GroupRecord,
+  { quorum }: Revision,
+  records: readonly InstanceRecord[],
+): RunningRevision | undefined => {
+  if (quorum === undefined || !isHeld(group.rollout)) return undefined;
+  const healthy = records.filter((it) => isPresent(it) && it.everHealthy && it.health === 'healthy');
+  const [oldest] = healthy.sort((a, b) => a.launchedAt - b.launchedAt);
+  if (oldest === undefined) return undefined;
+  const { configHash, launchedAt } = oldest;
+  const isDeclared = !differsFromDeclared(oldest, group);
+  const isRunBy = (it: InstanceRecord) =>
+    it.configHash === configHash && differsFromDeclared(it, group) !== isDeclared;
+  // A `Refresh` keeps the config hash, so the time of the launch decides. EC2 rounds it down to the second.
+  const before = isDeclared || configHash !== group.configHash ? Number.POSITIVE_INFINITY : launchedAt + 1000;
+  const entry = group.history.find((it) => it.configHash === configHash && it.at < before);
+  if (entry === undefined || isOfPredecessor(group, entry.number) || !healthy.every(isRunBy))
+    return undefined;
+  return { entry, isDeclared, isRunBy };
+};
+
+/** The advice after a successor has failed. Members that still run the revision from before a rollout need none: its rollback keeps them. */
+export const revisionToKeep = (
+  group: GroupRecord,
+  revision: Revision,
+  records: readonly InstanceRecord[],
+): Problem['toKeep'] => {
+  const { backoff, fallbackBackoff, rollout, steady } = group;
+  const running = runningRevision(group, revision, records);
+  // The back-off ends when the group converges, and the older version still cannot join then.
+  const hasFailed = backoff.instance !== undefined || fallbackBackoff?.failures || group.status.toKeep;
+  if (running === undefined || steady === undefined || !hasFailed) return undefined;
+  const { number, configHash } = running.entry;
+  if (running.isDeclared) return { revision: number, by: 'resume' };
+  return rollout?.isRollback || configHash !== steady.configHash
+    ? { revision: number, by: 'rollback' }
+    : undefined;
+};
