@@ -312,7 +312,7 @@ const withLeaderChecked = async (state: PassState, end: Ended): Promise<DrainOrd
 /** A member that is still listed stays, whatever `OnFailure` says. A successful drain may cause an election, so it waits for a list. */
 const withPairChecked = async (state: PassState, end: Ended): Promise<DrainOrder | Ended> => {
   const { order, how, failed } = end;
-  const why = await whyPairNeedsIt(state, order);
+  const why = await whyPairNeedsIt(state, order, failed);
   if (why === undefined) return end;
   const mayElect = !failed && order.commandId !== undefined && state.cluster?.kind !== 'read';
   return mayElect && state.runtime.clock.now() < order.deadline

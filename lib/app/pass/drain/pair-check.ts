@@ -25,9 +25,15 @@ export const leavingMember = (
 };
 
 /** Reads the member list again after a drain. The termination of one of two voters would cost the quorum for good. */
-export const whyPairNeedsIt = async (state: PassState, order: DrainOrder): Promise<string | undefined> => {
+export const whyPairNeedsIt = async (
+  state: PassState,
+  order: DrainOrder,
+  failed: boolean,
+): Promise<string | undefined> => {
   const member = leavingMember(state, order);
   if (member === undefined || state.identity === undefined) return undefined;
+  // The flavor `cluster` accepts no list of one while two members have been healthy, so only the drain's result shows the removal.
+  if (state.revision.quorum?.staysListed && !failed) return undefined;
   await checkAllHealth(state, `after ${order.id}`);
   if (state.cluster?.kind !== 'read') return 'no member list shows that it has left';
   const voters = state.cluster.members.filter(({ votes }) => votes);
