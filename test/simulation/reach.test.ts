@@ -8,7 +8,7 @@ import { isJsonObject, type Json } from '../../lib/core/base/json.js';
 import { flavorRegistry, flavorSchemas } from '../../lib/flavors/index.js';
 import { requestOf } from './generators/request-of.js';
 import { SERIES, type Series } from './generators/series.js';
-import { specOf, uploadedProperties } from './generators/spec-of.js';
+import { hasQuorum, specOf, uploadedProperties } from './generators/spec-of.js';
 import type { Command, Step, Upload } from './generators/story.js';
 import { SENT_WHILE_PLAYED, UNREACHED } from './generators/unreached.js';
 
@@ -86,6 +86,20 @@ describe('the stories of the simulation', () => {
     });
     expect(needless).toEqual([]);
   });
+
+  it.each(['plain', 'keys'] as const)(
+    'give cattle and clusters a short and a long UnhealthyTimeout in `%s`',
+    (series) => {
+      const sent = stepsOf(series).flatMap((step) =>
+        'wanted' in step
+          ? `${hasQuorum(step.wanted) ? 'cluster' : step.wanted.kind} ${step.wanted.repair?.UnhealthyTimeout}`
+          : [],
+      );
+      for (const kind of ['cattle', 'cluster'])
+        for (const unit of ['s', 'm'])
+          expect([...new Set(sent)].join()).toMatch(new RegExp(`${kind} \\d+${unit}`));
+    },
+  );
 
   it('begin with valid documents in the series `keys`', () => {
     const documents = stepsOf('keys', 1_000)

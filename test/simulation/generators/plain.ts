@@ -21,6 +21,7 @@ import { silentIn } from './silent.js';
 import { spotIn } from './spot.js';
 import type { Action, PlaneName, Step, Story, Wanted } from './story.js';
 import { tagsIn } from './tags.js';
+import { withUnhealthyTimeout } from './unhealthy-timeout.js';
 import { volumesIn } from './volumes.js';
 import { warmIn } from './warm.js';
 
@@ -87,7 +88,7 @@ const shortStory = (seed: number): Story => {
     ...badFilesIn(seed, lengthMs),
   );
   if (models || hasKept(seed)) steps.push(...lateCommandsIn(seed, steps));
-  const all = scalingIn(seed, steps, lengthMs);
+  const all = withUnhealthyTimeout(seed, scalingIn(seed, steps, lengthMs));
   return {
     seed,
     skewMs: luck.chance(0.3) ? 5_000 : 0,

@@ -43,6 +43,7 @@ const declaredOf = (pets: boolean): fc.Arbitrary<Declared> =>
       repair: fc.record({
         enabled: fc.boolean(),
         graceSeconds: fc.constantFrom(60, 600),
+        unhealthyTimeoutSeconds: fc.constantFrom(undefined, undefined, 30, 900),
         maxUnhealthy: fc.constantFrom(percent(20), percent(100), count(0)),
         launchFirst: pets ? fc.constant(false) : fc.constantFrom(undefined, true, false),
       }),

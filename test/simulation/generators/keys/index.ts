@@ -5,6 +5,7 @@ import { faultsOf } from '../faults.js';
 import { lagOf, temperOf } from '../plain.js';
 import { hasQuorum } from '../spec-of.js';
 import type { Action, Step, Story, Wanted } from '../story.js';
+import { withUnhealthyTimeout } from '../unhealthy-timeout.js';
 import { spotScene, zoneScene } from './capacity.js';
 import { byHandScene, emergencyScene, jointScene, protectScene } from './commands.js';
 import { loadScene, rulesScene } from './loads.js';
@@ -73,7 +74,7 @@ export const keysStoryOf = (seed: number): Story => {
     lagMs: lagOf(steps),
     models,
     ...(needsSignatures && { needsSignatures }),
-    steps: steps.toSorted((a, b) => a.at - b.at),
+    steps: withUnhealthyTimeout(seed, steps).toSorted((a, b) => a.at - b.at),
   };
 };
 
