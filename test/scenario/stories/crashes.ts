@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import { LIMIT_MS } from '../../support/scenario/scenario.js';
+import { ALIAS, age, publish } from '../../support/scenario/scenario-images.js';
 import { checkInvariants } from '../../support/scenario/scenario-invariants.js';
 import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 import { atLength } from '../../support/thorough.js';
 import { startWorld, type World } from '../../support/world.js';
-import { ALIAS, age, becomes, publish } from './refresh.js';
+import { becomes } from './refresh.js';
 
 interface Story {
   readonly name: string;

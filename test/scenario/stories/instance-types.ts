@@ -2,9 +2,10 @@ import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { JsonObject } from '../../../lib/core/base/json.js';
 import { scenario } from '../../support/scenario/scenario.js';
+import { ALIAS, age, publish } from '../../support/scenario/scenario-images.js';
 import { pets, spreadCattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
-import { ALIAS, age, becomes, publish } from './refresh.js';
+import { becomes } from './refresh.js';
 
 const LARGE = { VCpuCount: { Min: 2, Max: 2 }, MemoryMiB: { Min: 8192, Max: 8192 } };
 const only = (...AllowedInstanceTypes: string[]) => ({ ...LARGE, AllowedInstanceTypes });

@@ -3,10 +3,11 @@ import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
 import { withInterface } from '../../../lib/local/ec2/add-to-world.js';
 import { scenario } from '../../support/scenario/scenario.js';
+import { ALIAS, age, publish } from '../../support/scenario/scenario-images.js';
 import { PET_ADDRESSES } from '../../support/scenario/scenario-specs.js';
 import { OWN_INTERFACES } from '../../support/scenario/scenario-template.js';
 import type { World } from '../../support/world.js';
-import { ALIAS, age, becomes, publish } from './refresh.js';
+import { becomes } from './refresh.js';
 
 const [A, B] = PET_ADDRESSES;
 const [ONE, TWO, THREE] = OWN_INTERFACES;

@@ -1,27 +1,9 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
 import { scenario } from '../../support/scenario/scenario.js';
+import { ALIAS, age, publish } from '../../support/scenario/scenario-images.js';
 import { cattle, spreadCattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
-
-export const ALIAS = 'resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64';
-const DAY_MS = 86_400_000;
-
-/** The newest image of its architecture is what the alias stands for. */
-export const publish = (world: World, id: string): void =>
-  world.cloud.ec2.changeWorld((known) => {
-    if (known.images.some((one) => one.id === id)) return known;
-    const image = known.images.find((one) => one.id === 'ami-0abc');
-    return image === undefined ? known : { ...known, images: [...known.images, { ...image, id }] };
-  });
-
-/** As if its images had been looked up so many days before. */
-export const age = async (world: World, id: string, days: number): Promise<void> => {
-  const { id: group, intent, lookedUp } = await world.record(id);
-  if (lookedUp === undefined) throw new Error(`nothing was looked up for "${id}"`);
-  const { at, found } = lookedUp;
-  await world.plane.store.command(group, { lookedUp: { at: at - days * DAY_MS, found } }, { intent });
-};
 
 const images = (world: World, id: string): string =>
   [...new Set(world.members(id).map(({ imageId }) => imageId))].sort().join();

@@ -4,10 +4,11 @@ import { fillQueue } from '../../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../../lib/local/sqs/local-sqs.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import { runTenants, TENANTS } from '../../support/scenario/scenario-flavor.js';
+import { ALIAS, age } from '../../support/scenario/scenario-images.js';
 import { became, ID, isHealthy, QUICK, versions } from '../../support/scenario/scenario-rollouts.js';
 import { cattle } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
-import { ALIAS, age, becomes } from './refresh.js';
+import { becomes } from './refresh.js';
 
 type Fields = Readonly<Record<string, Json>>;
 
