@@ -47,4 +47,5 @@ groups:
         Properties:
           Cluster: kube
           Labels: { tier: web }
-      Updating: { MaxSurge: 1 }
+      # A new worker is ready before an old one is drained. Give each service a PodDisruptionBudget: nothing else keeps it up in a drain.
+      Updating: { MaxSurge: 1, MaxUnavailable: 0, DrainTimeout: 15m }

@@ -80,6 +80,8 @@ export class KubernetesApi {
   broken = false;
   /** So many deletions of a node fail, as while etcd elects a leader. */
   failingDeletions = 0;
+  /** The pods of every node, in the namespace `shop`. Their deletion fails. */
+  pods: readonly string[] = [];
   readonly #nodes: Map<string, JsonObject>;
   readonly #server: Server;
 
@@ -93,6 +95,8 @@ export class KubernetesApi {
           this.failingDeletions -= 1;
           return void response.writeHead(500).end('etcdserver: request timed out');
         }
+        if (request.method === 'DELETE' && request.url?.includes('/pods/'))
+          return void response.writeHead(500).end('a webhook denied the request');
         const answer = this.#answer(request, Buffer.concat(chunks).toString());
         response.writeHead(answer === undefined ? 404 : 200, { 'content-type': 'application/json' });
         response.end(
@@ -122,7 +126,11 @@ export class KubernetesApi {
     if (method !== 'GET') this.changes.push(`${method} ${pathname}${method === 'PATCH' ? ` ${body}` : ''}`);
     if (DISCOVERY[pathname] !== undefined) return DISCOVERY[pathname];
     if (pathname === '/api/v1/nodes') return list('NodeList', [...this.#nodes.values()]);
-    if (pathname === '/api/v1/pods') return list('PodList', []);
+    if (pathname === '/api/v1/pods')
+      return list(
+        'PodList',
+        this.pods.map((name) => ({ metadata: { name, namespace: 'shop' } })),
+      );
     const name = /^\/api\/v1\/nodes\/([^/]+)$/.exec(pathname)?.[1] ?? '';
     const node = this.#nodes.get(name);
     if (node === undefined) return undefined;

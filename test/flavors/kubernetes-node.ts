@@ -36,6 +36,8 @@ const FAKES: Readonly<Record<string, string>> = {
   *' 4f5e1c etcdctl '*) ${ETCDCTL} ;;
   *) exit 1 ;;
 esac`,
+  // No background process outlives a test.
+  flock: 'exit 1',
   // The real one, but for where the API server is.
   kubectl: `args=(); while [ $# -gt 0 ]; do case $1 in --kubeconfig | --server) shift 2 ;; *) args+=("$1"); shift ;; esac; done
 exec "$Kubectl" --server "$Api" "\${args[@]}"`,
@@ -115,6 +117,7 @@ export class KubernetesNode {
       .join('\n')
       .replace(/\{\{ (\w+) \}\}/g, (_, name: string) => values[name] ?? '')
       .replaceAll('/var/lib/holdfast', join(this.#home, 'lib'))
+      .replaceAll('/run/holdfast', join(this.#home, 'run'))
       .replaceAll('/var/lib/etcd', this.#etcd)
       .replaceAll('/etc/kubernetes', join(this.#home, 'etc'));
     // A pause takes no time here, and counts as 15 s towards the script's deadlines.

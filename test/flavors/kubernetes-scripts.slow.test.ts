@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { ownLastMessage } from '../../lib/core/text/last-line.js';
 import { KubernetesApi } from './kubernetes-api.js';
 import { hasKubectl, KubernetesNode } from './kubernetes-node.js';
 
@@ -119,6 +120,54 @@ describe.skipIf(!hasKubectl)('on a node of the control plane, with the real kube
     expect(node.etcdCalls()).toEqual([]);
     expect(await node.run('kubernetes-drain', { Instance: 'i-0d' })).toMatchObject({ exitCode: 0 });
     expect(api.changes).toHaveLength(2);
+  });
+
+  const planned = (node: KubernetesNode, left: number) =>
+    node.run('kubernetes-drain-planned', {
+      Instance: 'i-0d',
+      Until: String(Math.floor(Date.now() / 1000) + left),
+      Left: String(Math.max(1, left)),
+      Timeout: '1200',
+    });
+
+  it('kubernetes-drain-planned keeps the cordon while it has time, and deletes the node once it is empty', async () => {
+    const { api, node } = await world();
+    api.pods = ['web-1'];
+    expect(await planned(node, 1200)).toMatchObject({ exitCode: 70 });
+    expect(api.isCordoned('i-0d')).toBe(true);
+    api.pods = [];
+    expect(await planned(node, 900)).toMatchObject({
+      exitCode: 0,
+      stderr: expect.not.stringContaining('holdfast:'),
+    });
+    expect(api.changes.at(-1)).toBe('DELETE /api/v1/nodes/i-0d');
+  });
+
+  it.each([
+    ['kubernetes-drain-planned', (node: KubernetesNode) => planned(node, 40)],
+    ['kubernetes-drain', (node: KubernetesNode) => node.run('kubernetes-drain', { Instance: 'i-0d' })],
+  ])(
+    "%s names the remaining pods within SSM's output limit, and ends an earlier command's cordon",
+    async (_, drain) => {
+      const { api, node } = await world();
+      api.pods = Array.from(
+        { length: 110 },
+        (_, index) => `${'long-'.repeat(index < 2 ? 0 : 12)}web-${index}`,
+      );
+      await planned(node, 1200);
+      const { exitCode, stderr } = await drain(node);
+      expect(exitCode).toBe(1);
+      expect(ownLastMessage(stderr.slice(0, 8_000))).toContain(
+        'off i-0d in time; 110 remaining: shop/web-0, shop/web-1, ',
+      );
+      expect(api.isCordoned('i-0d')).toBe(false);
+    },
+  );
+
+  it('kubernetes-drain-planned changes nothing after its end', async () => {
+    const { api, node } = await world();
+    expect(await planned(node, -5)).toMatchObject({ exitCode: 69 });
+    expect(api.changes).toEqual([]);
   });
 
   it('kubernetes-drain moves leadership off an etcd member, and removes the member before its node', async () => {

@@ -58,6 +58,7 @@ describe('the documents', () => {
         'etcd-leave',
         'etcd-backup',
         'etcd-restore',
+        'kubernetes-drain-planned',
         'mysql-leave',
         'mysql-backup',
         'mysql-restore',

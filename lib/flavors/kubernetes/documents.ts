@@ -1,6 +1,7 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 import { INSTANCE_PATTERN, LOOKUP, PATH_PATTERN } from '../node/boot-script.js';
 import { defineDocuments } from '../node/documents.js';
+import { DRAIN_TIME } from '../node/drain-time.js';
 import { documentScript } from '../script/document-script.js';
 import { shellFile } from '../shell-file.js';
 
@@ -13,10 +14,12 @@ export const BOOT: readonly string[] = [
 
 export const LOOK = 'kubernetes-look';
 export const DRAIN = 'kubernetes-drain';
+export const PLANNED_DRAIN = 'kubernetes-drain-planned';
 export const TIDY = 'kubernetes-tidy';
 export const ROTATE = 'kubernetes-rotate';
 
 const Path = { description: "Path of the cluster's parameters", pattern: PATH_PATTERN };
+const Instance = { description: 'Instance id of the node', pattern: INSTANCE_PATTERN };
 const NAME = '[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?';
 
 /** The format of one entry of `Nodes`. */
@@ -35,9 +38,17 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     name: DRAIN,
     kind: 'act',
     description: 'Drains a Kubernetes node and removes it from the cluster',
-    parameters: { Path, Instance: { description: 'Instance id of the node', pattern: INSTANCE_PATTERN } },
+    parameters: { Path, Instance },
     timeoutSeconds: 280,
     script: documentScript(import.meta.url, './drain.sh'),
+  },
+  {
+    name: PLANNED_DRAIN,
+    kind: 'act',
+    description: 'Waits for the pods of a Kubernetes worker to move, and removes it from the cluster',
+    parameters: { Path, Instance, ...DRAIN_TIME },
+    timeoutSeconds: 280,
+    script: documentScript(import.meta.url, './drain-planned.sh'),
   },
   {
     name: TIDY,

@@ -5,8 +5,9 @@ import { isJsonObject } from '../../core/base/json.js';
 import type { Allocation } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorContext, NodeCommand, NodeTask } from '../../ports/flavor.js';
 import { bootScript, clusterPath, secretsSetting } from '../node/boot-script.js';
+import { drainTimeValues } from '../node/drain-time.js';
 import { propertyIssues } from '../property-issues.js';
-import { BOOT, DOCUMENTS, DRAIN, LOOK, NODE_NAME, ROTATE, TIDY } from './documents.js';
+import { BOOT, DOCUMENTS, DRAIN, LOOK, NODE_NAME, PLANNED_DRAIN, ROTATE, TIDY } from './documents.js';
 import { judgeNodes, viewOf } from './judge.js';
 import { kubernetesManagerSchema, kubernetesWorkerSchema } from './schema.js';
 
@@ -57,7 +58,12 @@ const kubernetes = (
     drain(properties, context, { id }, ending) {
       if (ending && manages) return undefined;
       const path = pathOf(properties, context);
-      return { on: on(path), command: command(DRAIN, path, { Instance: id }) };
+      const task = { on: on(path), command: command(DRAIN, path, { Instance: id }) };
+      if (manages) return task;
+      return {
+        ...task,
+        waiting: (time) => command(PLANNED_DRAIN, path, { Instance: id, ...drainTimeValues(time) }),
+      };
     },
 
     tidy(properties, context, ghosts) {

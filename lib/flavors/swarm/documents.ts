@@ -1,6 +1,7 @@
 import type { NodeDocument } from '../../ports/flavor.js';
 import { INSTANCE_PATTERN, LOOKUP, PATH_PATTERN, withoutComments } from '../node/boot-script.js';
 import { defineDocuments } from '../node/documents.js';
+import { DRAIN_TIME } from '../node/drain-time.js';
 import { documentScript } from '../script/document-script.js';
 import { shellFile } from '../shell-file.js';
 
@@ -13,7 +14,6 @@ export const BOOT: readonly string[] = [
 
 const Path = { description: "Path of the cluster's parameters", pattern: PATH_PATTERN };
 const Instance = { description: 'Instance of the node', pattern: INSTANCE_PATTERN };
-const SECONDS = '^[1-9][0-9]{0,11}$';
 /** The format of a swarm's IDs. */
 const NODE = '[0-9a-z]{25}';
 
@@ -48,13 +48,7 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     name: PLANNED_DRAIN,
     kind: 'act',
     description: 'Moves the services off a swarm node, then drains and removes it',
-    parameters: {
-      Path,
-      Instance,
-      Until: { description: 'End of the drain, in Unix seconds', pattern: SECONDS },
-      Left: { description: 'Seconds from sending until then', pattern: SECONDS },
-      Timeout: { description: 'Seconds for the whole drain', pattern: SECONDS },
-    },
+    parameters: { Path, Instance, ...DRAIN_TIME },
     timeoutSeconds: 290,
     script: documentScript(import.meta.url, './drain-planned.sh'),
   },

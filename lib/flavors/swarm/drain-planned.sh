@@ -1,32 +1,21 @@
-# needs: ../node/node.sh move-services.sh retire.sh
+# needs: ../node/drain-time.sh move-services.sh retire.sh
 # swarm-drain-planned: moves the services off the node of `Instance`, then drains and removes it like swarm-drain. It ends by `Until`,
 # and within `Left` seconds even if this node's clock is behind. Its last message names the services that it could not move.
-
-EXPIRED=69
-STILL_WAITING=70
-
-Began=$(date +%s)
-# The member may have been kept meanwhile. `expiryOf` parses this line.
-[ "$Began" -le "$Until" ] || { say "the command expired at $Until, and the time on this node is $Began"; exit "$EXPIRED"; }
-End=$((Began + Left < Until ? Began + Left : Until))
 
 # watch_over NODE: returns the node to service if its drain is still unfinished after its end, because no further command has arrived.
 watch_over() {
   local label errors=0
-  flock -n 9 || return
   while sleep 15 && [ $((errors++)) -lt 20 ]; do
     label=$(leaving "$1") || continue
     [ -n "$label" ] || break
     errors=0
     [ "$(date +%s)" -le $((${label#* } + 15)) ] || reinstate "$1"
   done
-  rm -f "/run/holdfast-drain.$1"
 }
 
 # move_first NODE: sets `Report`, or exits so that the command is sent again.
 move_first() {
-  # A process group of its own outlives the command, even if the agent kills that.
-  (set -m; watch_over "$1" >/dev/null 2>&1 9>"/run/holdfast-drain.$1" &)
+  outliving watch_over "$1"
   Report=$(move_services "$1" "$End" "$Timeout")
   case $? in
     0) ;;
@@ -35,4 +24,5 @@ move_first() {
   esac
 }
 
+set_end
 retire_instance move_first

@@ -4,6 +4,7 @@ import { type Allocation, declaredSize } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorContext, NodeTask } from '../../ports/flavor.js';
 import { bootScript, clusterPath, secretsSetting } from '../node/boot-script.js';
 import { clusterCommands } from '../node/cluster.js';
+import { drainTimeValues } from '../node/drain-time.js';
 import { propertyIssues } from '../property-issues.js';
 import type { SwarmRole } from './answer.js';
 import {
@@ -34,8 +35,6 @@ const pathOf = (properties: Json, { stack }: FlavorContext): string =>
   clusterPath(stack, swarmProperties(properties).cluster);
 
 const command = clusterCommands(pathOf, DELIVERY_SECONDS);
-
-const seconds = (ms: number): string => String(Math.max(1, Math.floor(ms / 1000)));
 
 const init = (role: SwarmRole, properties: Json, context: FlavorContext): string => {
   const { engineLabels, heartbeatMs, addressPool = '' } = swarmProperties(properties);
@@ -69,13 +68,8 @@ const node = (
   drain: (properties, context, { id }) => ({
     on: on(properties, context),
     command: command(DRAIN, properties, context, { Instance: id }),
-    waiting: ({ now, until, timeoutSeconds }) =>
-      command(PLANNED_DRAIN, properties, context, {
-        Instance: id,
-        Until: seconds(until),
-        Left: seconds(until - now),
-        Timeout: seconds(timeoutSeconds * 1000),
-      }),
+    waiting: (time) =>
+      command(PLANNED_DRAIN, properties, context, { Instance: id, ...drainTimeValues(time) }),
   }),
 
   tidy: (properties, context, ghosts) => {

@@ -204,6 +204,7 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
     documents: {
       'kubernetes-look': look,
       'kubernetes-drain': drain,
+      'kubernetes-drain-planned': drain,
       'kubernetes-tidy': tidy,
       'kubernetes-rotate': rotate,
     },

@@ -5,7 +5,7 @@ import type { GuestImage } from '../../../lib/local/real/guest-image.js';
 import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 import { PATIENT } from '../support/machine-events.js';
 import { nodeProfile } from '../support/node-profile.js';
-import { type RealWorld, startRealWorld } from '../support/real-world.js';
+import { type RealWorld, type RealWorldOptions, startRealWorld } from '../support/real-world.js';
 
 const VERSION = '1.34.3';
 const PREFIX = `/var/cache/holdfast/kubernetes-${VERSION}`;
@@ -16,6 +16,7 @@ const PROGRAMS = [
   'kube-apiserver',
   'kube-controller-manager',
   'kube-scheduler',
+  'kube-proxy',
 ];
 
 /** What this machine needs to build the image. */
@@ -56,11 +57,12 @@ export const kubernetesImage = (): GuestImage => {
 
 export const LIMITS = { memoryBytes: 3_000_000_000, processes: 4_096 };
 
-export const startKubernetesWorld = (): Promise<RealWorld> =>
+export const startKubernetesWorld = (more: RealWorldOptions = {}): Promise<RealWorld> =>
   startRealWorld({
     image: kubernetesImage(),
     limits: LIMITS,
     sweepMs: 30_000,
+    ...more,
   });
 
 export const managers = (count: number, release = 'a') =>
@@ -76,12 +78,15 @@ export const managers = (count: number, release = 'a') =>
     properties: PATIENT,
   });
 
-export const workers = (release = 'a') =>
-  cattle('workers', 1, {
+export const workers = (release = 'a', size = 1, updating = {}) =>
+  cattle('workers', size, {
     plugin: 'kubernetes/worker',
     flavor: { Cluster: 'shop', Labels: { release } },
     run: nodeProfile('shop', 'worker'),
-    properties: { ...PATIENT, Updating: { ...PATIENT.Updating, MaxSurge: 1, MaxUnavailable: 0 } },
+    properties: {
+      ...PATIENT,
+      Updating: { ...PATIENT.Updating, MaxSurge: 1, MaxUnavailable: 0, ...updating },
+    },
   });
 
 export const idsOf = (world: RealWorld, group: string): string[] =>
@@ -106,7 +111,7 @@ export const kubectl = async (world: RealWorld, words: string, on?: string): Pro
 /** Debian's etcdctl, outside the container and independent of the flavor's scripts. */
 export const ETCDCTL = `etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/healthcheck-client.crt --key /etc/kubernetes/pki/etcd/healthcheck-client.key --endpoints https://127.0.0.1:2379`;
 
-/** Without a pod network these two only fail their probes, and cost time. */
+/** The image has only stand-ins for these two, which fail their probes and cost time. */
 export const REMOVE_STAND_INS =
   '-n kube-system delete --ignore-not-found deployment/coredns daemonset/kube-proxy';
 

@@ -35,9 +35,6 @@ runtime_type = "io.containerd.runc.v2"
 base_runtime_spec = "/opt/kubernetes/spec.json"
 TOML
 
-# Pods get addresses, but reach no pod of another node.
-echo '{"cniVersion": "1.0.0", "name": "pods", "plugins": [{"type": "ptp", "ipam": {"type": "host-local", "subnet": "10.244.0.0/24"}}]}' >/etc/cni/net.d/pods.conflist
-
 cat >/opt/kubernetes/web.yaml <<'YAML'
 apiVersion: apps/v1
 kind: Deployment
@@ -56,6 +53,8 @@ install /dev/stdin /usr/local/bin/etcd <<'SCRIPT'
 for flag; do [[ $flag =~ ^--(feature-gates|watch-progress-notify-interval)= ]] || flags+=("$flag"); done
 exec /usr/bin/etcd "${flags[@]}"
 SCRIPT
+# The DaemonSet gets a stand-in. A suite that needs Services runs the real program on its client's node.
+mv /usr/local/bin/kube-proxy /opt/kubernetes/
 printf '#!/bin/sh\ntrap exit TERM; sleep infinity & wait\n' | install /dev/stdin /usr/local/bin/kube-proxy
 # An API server whose etcd has ended first would delay each shutdown by 90 seconds.
 printf '[Manager]\nDefaultTimeoutStopSec=10s\n' | install -Dm 644 /dev/stdin /etc/systemd/system.conf.d/stop.conf
@@ -87,6 +86,10 @@ show sys/kernel/keys/root_maxbytes 25000000
 show swaps Filename
 # kubelet finds the node's address by the default route. It leads to the test's bridge, which has no way out.
 ip route replace default dev eth0
+# The pod network: the node 10.0.1.N has the pods 10.244.N.0/24, and a route to those of every other address in its subnet.
+own=$(hostname -I | cut -d ' ' -f 1 | cut -d . -f 4)
+echo '{"cniVersion": "1.0.0", "name": "pods", "plugins": [{"type": "ptp", "ipam": {"type": "host-local", "subnet": "10.244.'"$own"'.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}]}' >/etc/cni/net.d/pods.conflist
+for n in {4..254}; do [ "$n" = "$own" ] || echo "route replace 10.244.$n.0/24 via 10.0.1.$n dev eth0 onlink"; done | ip -batch -
 # Workers try the managers one after the other, in place of a load balancer.
 if zgrep -q "^Role='worker'" /var/lib/cloud/seed/*/user-data; then printf '10.0.1.%s kube.test\n' 40 41 42 >>/etc/hosts; fi
 ctr -n k8s.io image import /opt/kubernetes/images.tar

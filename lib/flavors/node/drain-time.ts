@@ -1,0 +1,22 @@
+import type { DrainTime } from '../../ports/flavor.js';
+
+const SECONDS = '^[1-9][0-9]{0,11}$';
+
+/** The parameters that give a waiting drain its time. */
+export const DRAIN_TIME = {
+  Until: { description: 'End of the drain, in Unix seconds', pattern: SECONDS },
+  Left: { description: 'Seconds from sending until then', pattern: SECONDS },
+  Timeout: { description: 'Seconds for the whole drain', pattern: SECONDS },
+};
+
+const seconds = (ms: number): string => String(Math.max(1, Math.floor(ms / 1000)));
+
+export const drainTimeValues = ({
+  now,
+  until,
+  timeoutSeconds,
+}: DrainTime): Record<keyof typeof DRAIN_TIME, string> => ({
+  Until: seconds(until),
+  Left: seconds(until - now),
+  Timeout: seconds(timeoutSeconds * 1000),
+});
