@@ -30,7 +30,9 @@ describeOnNodes('an image on containerd', () => {
       files: { '/opt/web.tar': archive.path },
       loseEvery: 10,
     });
-    await world.commit(web(sum, ['/bin/sh', '-c', 'echo "$GREETING"; exec httpd -f -p 8080 -h /www']));
+    await world.commit(
+      web(sum, ['/bin/sh', '-c', 'echo "$GREETING"; ulimit -Sn; exec httpd -f -v -p 8080 -h /www']),
+    );
     const seconds = await world.settle('web', 60);
     process.stderr.write(`containerd: 2 instances healthy after ${seconds} s\n`);
   });
@@ -38,14 +40,27 @@ describeOnNodes('an image on containerd', () => {
 
   const reasons = async () => (await world.view('web')).Instances.map(({ Reason }) => Reason);
 
-  it('comes up with its arguments, environment and limit, and passes its probe', async () => {
+  it('comes up with its arguments, environment and limits, and passes its probe', async () => {
     expect(await reasons()).toEqual(Array(2).fill('its task runs, the probe passes'));
     const [one] = world.members('web');
+    const most = Number((await world.exec(one?.id ?? '', 'ulimit -n 65536; ulimit -Hn')).stdout);
+    expect(most).toBeGreaterThan(1024);
     const { stdout } = await world.exec(
       one?.id ?? '',
-      'cat /var/log/holdfast-task.log; curl -s http://127.0.0.1:8080/health; ctr -n holdfast container info task | tr -d \' \\n\' | grep -o \'"memory":{"limit":[0-9]*\'',
+      'head -n 2 /var/log/holdfast-task.log; curl -s http://127.0.0.1:8080/health; ctr -n holdfast container info task | tr -d \' \\n\' | grep -o \'"memory":{"limit":[0-9]*\'',
     );
-    expect(stdout).toBe('it\'s fine\nwell\n"memory":{"limit":67108864\n');
+    expect(stdout).toBe(`it's fine\n${most}\nwell\n"memory":{"limit":67108864\n`);
+  });
+
+  it('has its log rotated, and goes on writing to it', async () => {
+    const run = async (script: string) =>
+      (await world.exec(world.members('web')[0]?.id ?? '', `cd /var/log; ${script}`)).stdout;
+    await run('truncate -s 101M holdfast-task.log; echo newest >>holdfast-task.log');
+    const request = 'curl -so /dev/null 127.0.0.1:8080/health; head -c 99 holdfast-task.log';
+    await world.until('a new log', async () => /^\S+ response:200/.test(await run(request)), 30);
+    expect(
+      await run('stat -c %s holdfast-task.log.1; tail -c 9999 holdfast-task.log.1 | grep -ao newest'),
+    ).toBe(`${100 * 2 ** 20}\nnewest\n`);
   });
 
   it('has its instance replaced when the task dies', async () => {

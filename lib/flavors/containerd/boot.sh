@@ -35,6 +35,16 @@ have_image || retry 300 fetch_image || give_up "no image $Image"
 
 mkdir -p "$State"
 printf "%s='%s'\n" Image "$Image" Args "$Args" Env "$Env" Memory "$Memory" Snapshotter "$Snapshotter" ProbeKind "$ProbeKind" ProbePort "$ProbePort" ProbePath "$ProbePath" >"$State/settings"
+# containerd's default spec allows 1,024 open files (pkg/oci/spec.go, populateDefaultUnixSpec), and ctr has no flag for that up to 2.1. So
+# this edits the spec on its way to runC. A node that is itself a container may be unable to exceed its own limit.
+cat >"$State/runc" <<'RUNC'
+#!/bin/bash
+if [[ $* =~ \ create\ .*--bundle\ ([^ ]+) ]]; then
+  files=$(ulimit -n 65536 2>/dev/null; ulimit -Hn)
+  sed -i "s/\"hard\":1024,\"soft\":1024/\"hard\":$files,\"soft\":$files/" "${BASH_REMATCH[1]}/config.json"
+fi
+exec runc "$@"
+RUNC
 cat >"$State/run" <<'RUN'
 #!/bin/bash
 . /var/lib/holdfast/containerd/settings
@@ -44,7 +54,7 @@ ctr -n holdfast task rm -f task >/dev/null 2>&1
 ctr -n holdfast container rm task >/dev/null 2>&1
 mapfile -d '' -t args < <(base64 -d <<<"$Args")
 mapfile -d '' -t env < <(base64 -d <<<"$Env")
-options=(--net-host --snapshotter "$Snapshotter")
+options=(--net-host --snapshotter "$Snapshotter" --runc-binary /var/lib/holdfast/containerd/runc)
 # The task sees the instance's volumes at the same paths as the node.
 while read -r path; do
   mountpoint -q "$path" || { echo "holdfast: $path is not mounted, so the task does not start"; exit 1; }
@@ -52,9 +62,17 @@ while read -r path; do
 done < <(cat /var/lib/holdfast/mounts 2>/dev/null)
 [ -z "$Memory" ] || options+=(--memory-limit "$((Memory * 1048576))")
 for one in "${env[@]}"; do options+=(--env "$one"); done
-exec ctr -n holdfast run --detach --log-uri file:///var/log/holdfast-task.log "${options[@]}" "$Image" task "${args[@]}"
+# The shim appends to the log and never reopens it, so the log is copied and truncated at 100 MiB.
+log=/var/log/holdfast-task.log
+(
+  set -m
+  flock -n 9 && while sleep 10; do
+    [ "$(stat -c %s $log)" -gt 104857600 ] && { tail -c 104857600 $log >$log.1; : >$log; }
+  done &
+) </dev/null >/dev/null 2>&1 9>/run/holdfast-task.lock
+exec ctr -n holdfast run --detach --log-uri file://$log "${options[@]}" "$Image" task "${args[@]}"
 RUN
-chmod 755 "$State/run"
+chmod 755 "$State/run" "$State/runc"
 
 if [ -d /run/systemd/system ]; then
   # The task is not a process of the unit. At a shutdown it must stop before containerd does, and before its volumes are unmounted.
