@@ -11,7 +11,7 @@ part() {
   done
 }
 
-[ -e "$Settings" ] || refuse 'is not a member'
+[ -e "$Settings" ] || refuse "has not finished booting ($(lack || cat /run/holdfast-etcd.stage 2>/dev/null || echo 'has not started')): try again in a minute"
 Instance='' Address='' DataDir='' Members='' Encryption='' Owner='' Join='' QuotaBytes='' CompactionMode='' Retention=''
 # shellcheck source=/dev/null
 . "$Settings"

@@ -51,7 +51,7 @@ warn_of_history() {
   [ -z "$lost" ] || say "warning: mariadb-dump cannot copy the history of $(tr '\t' . <<<"$lost" | paste -sd ' '): only the current rows were restored"
 }
 
-is_synced || refuse 'is not in sync with its cluster'
+is_synced || refuse 'is not in sync with its cluster: if it is still booting, try again'
 one_at_a_time
 count=$(tables) || refuse 'cannot count the tables of its cluster: try again'
 [ "$count" = 0 ] || [ "$(unfinished_restores)" != 1 ] || refuse "the cluster holds $count tables of an unfinished restore: drop their databases, and try again"
