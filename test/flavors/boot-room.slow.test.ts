@@ -66,16 +66,19 @@ it('measures every flavor', () => {
   expect([...Object.keys(PROPERTIES), 'combo'].sort()).toEqual([...flavorRegistry().known].sort());
 });
 
-describe.each(['0.5.0', '0.6.0'] as const)("the room that %s left for a user's script", (release) => {
-  it.each(Object.entries(PROPERTIES))('is still there with %s', async (name, variants) => {
-    const released = (await releasedCode(release)).flavorRegistry();
-    for (const properties of variants) {
-      const before = new Map(sizes(released, name, properties));
-      const growth = sizes(flavorRegistry(), name, properties).map(([form, bytes]) => ({
-        form,
-        bytes: bytes - (before.get(form) ?? 0),
-      }));
-      expect(growth.filter(({ bytes }) => bytes > 0)).toEqual([]);
-    }
-  });
-});
+describe.each(['0.5.0', '0.6.0', '0.7.0'] as const)(
+  "the room that %s left for a user's script",
+  (release) => {
+    it.each(Object.entries(PROPERTIES))('is still there with %s', async (name, variants) => {
+      const released = (await releasedCode(release)).flavorRegistry();
+      for (const properties of variants) {
+        const before = new Map(sizes(released, name, properties));
+        const growth = sizes(flavorRegistry(), name, properties).map(([form, bytes]) => ({
+          form,
+          bytes: bytes - (before.get(form) ?? 0),
+        }));
+        expect(growth.filter(({ bytes }) => bytes > 0)).toEqual([]);
+      }
+    });
+  },
+);

@@ -1,5 +1,5 @@
 import type { NodeDocument } from '../../ports/flavor.js';
-import { INSTANCE_PATTERN, LOOKUP, PATH_PATTERN } from '../node/boot-script.js';
+import { INSTANCE_PATTERN, LOOKUP, PATH_PATTERN, withoutComments } from '../node/boot-script.js';
 import { defineDocuments } from '../node/documents.js';
 import { DRAIN_TIME } from '../node/drain-time.js';
 import { documentScript } from '../script/document-script.js';
@@ -10,7 +10,7 @@ export const BOOT: readonly string[] = [
   LOOKUP + shellFile(import.meta.url, './node-of.sh'),
   shellFile(import.meta.url, './install.sh'),
   shellFile(import.meta.url, './boot.sh'),
-];
+].map(withoutComments);
 
 export const LOOK = 'kubernetes-look';
 export const DRAIN = 'kubernetes-drain';

@@ -41,7 +41,8 @@ configure_containerd() {
 # stops after them.
 stop_pods_at_shutdown() {
   local file=/usr/local/lib/holdfast/kubernetes-stop
-  install -D /dev/stdin "$file" <<'STOP'
+  mkdir -p "${file%/*}"
+  cat >"$file.new" <<'STOP' && chmod 755 "$file.new" && mv "$file.new" "$file"
 #!/bin/bash
 export CONTAINERD_NAMESPACE=k8s.io
 end() {

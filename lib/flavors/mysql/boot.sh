@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/kept.sh ../node/lookup.sh ../node/secure.sh encrypt.sh galera.sh history.sh return.sh
+# needs: ../node/node.sh ../node/certificates.sh ../node/kept.sh ../node/lookup.sh ../node/secure.sh encrypt.sh galera.sh history.sh return.sh
 # Makes this machine a member of a Galera cluster. The instance that creates the parameter `first` founds it; all others join.
 # Settings: Path, and Peers, the comma-separated addresses of all members.
 exec >>/var/log/holdfast.log 2>&1
@@ -35,6 +35,14 @@ hold_server() {
   # Debian's socket unit would hold port 3306. Masking also reloads the units.
   systemctl stop mariadb.socket mariadb.service 2>/dev/null
   systemctl mask -q mariadb.socket
+}
+
+# extend_profile: from 11.8.6-4 on, the packages of Debian and Ubuntu confine the server with AppArmor. Their profile includes
+# `local/mariadbd`. The server needs its certificates, and the folder in which a restore opens a backup.
+extend_profile() {
+  [ -e /etc/apparmor.d/mariadbd ] && mkdir -p /etc/apparmor.d/local || return 0
+  grep -qs holdfast-restoring /etc/apparmor.d/local/mariadbd || printf '\n%s\n' "$Tls/* r," '/var/lib/holdfast-restoring/{,**} rwk,' >>/etc/apparmor.d/local/mariadbd
+  ! aa-enabled -q || apparmor_parser -r /etc/apparmor.d/mariadbd
 }
 
 configure() {
@@ -125,12 +133,13 @@ enter() {
 enter_at_boots() {
   local program=/usr/local/lib/holdfast/mysql
   [ -d /run/systemd/system ] || return 0
+  mkdir -p "${program%/*}"
   {
     echo '#!/bin/bash'
     declare -p Path Peers Join Id Address Data Belongs Waits Allowed Config AWS_ENDPOINT_URL_SSM AWS_ENDPOINT_URL 2>/dev/null
     declare -f
     echo 'Rebooted=yes enter >>/var/log/holdfast.log 2>&1'
-  } | install -D -m 700 /dev/stdin "$program" || return
+  } >"$program.new" && chmod 700 "$program.new" && mv "$program.new" "$program" || return
   printf '[Unit]\nAfter=network-online.target\nWants=network-online.target\n[Service]\nExecStart=%s\n[Install]\nWantedBy=multi-user.target\n' "$program" >/etc/systemd/system/holdfast-mysql.service
   systemctl enable -q holdfast-mysql
 }
@@ -142,6 +151,7 @@ needs_curl
 installed || ! grep -qs '^ID="\?amzn' /etc/os-release || lacks 'MariaDB with Galera, and Amazon Linux has no package of it: use Ubuntu, Debian or an image that has both'
 hold_server
 installed || retry 300 install_aside || give_up "MariaDB cannot be installed"
+extend_profile
 take_disk || give_up "the disk of $Folder is not mounted"
 make_data || give_up "no data directory"
 retry 900 secure || give_up "has no certificate: the CA under $Path/ids cannot be read or written, or cannot sign"

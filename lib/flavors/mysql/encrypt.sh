@@ -18,7 +18,7 @@ certify_peer() {
 prepare_encryption() {
   encryption allowed || return 0
   command -v stunnel >/dev/null || packages stunnel4 || packages stunnel || return
-  printf '#!/bin/sh\nexec wsrep_sst_rsync --defaults-group-suffix .tls "$@"\n' | install /dev/stdin /usr/bin/wsrep_sst_rsync_tls
+  printf '#!/bin/sh\nexec wsrep_sst_rsync --defaults-group-suffix .tls "$@"\n' >/usr/bin/wsrep_sst_rsync_tls && chmod 755 /usr/bin/wsrep_sst_rsync_tls
   privately certify_peer && cp "$Tls/own.crt" "$Tls/served.crt"
 }
 

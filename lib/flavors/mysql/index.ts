@@ -4,7 +4,7 @@ import type { Json } from '../../core/base/json.js';
 import { majorityOf } from '../../core/cluster/quorum-rule.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
 import type { Flavor, FlavorContext } from '../../ports/flavor.js';
-import { bootScript, clusterPath, encryptionSettings } from '../node/boot-script.js';
+import { bootScript, clusterPath, encryptionSettings, withoutIndentation } from '../node/boot-script.js';
 import { addressesOf } from '../node/cluster.js';
 import { ensemble } from '../node/ensemble.js';
 import { joinIssues, joinsOf } from '../node/join.js';
@@ -72,7 +72,7 @@ export const mysql: Flavor = {
       ...encryptionSettings(context),
       Replaces: 'mariadb.socket mariadb.service',
     };
-    return { init: bootScript('mysql', settings, ...BOOT), tags: {} };
+    return { init: withoutIndentation(bootScript('mysql', settings, ...BOOT)), tags: {} };
   },
 
   judge: (_properties, { allocation }, members, answer) =>

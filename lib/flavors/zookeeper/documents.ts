@@ -9,6 +9,7 @@ import {
   PATH_PATTERN,
   SECURE,
   withoutComments,
+  withoutIndentation,
 } from '../node/boot-script.js';
 import { documentName, ensembleDocuments } from '../node/ensemble-documents.js';
 import { documentScript } from '../script/document-script.js';
@@ -26,7 +27,9 @@ export const BOOT: readonly string[] = [
   shellFile(import.meta.url, './return.sh'),
   shellFile(import.meta.url, './install.sh'),
   shellFile(import.meta.url, './boot.sh'),
-].map(withoutComments);
+]
+  .map(withoutComments)
+  .map(withoutIndentation);
 
 const Path = { description: "Path of the ensemble's parameters", pattern: PATH_PATTERN };
 const SERVER = `[0-9]{1,3}=${ADDRESS_PATTERN.slice(1, -1)}`;

@@ -17,7 +17,7 @@ encryption_lines() {
 # serve_own: installs the current certificate, which the server presents from its next start.
 serve_own() {
   encryption allowed || return 0
-  cat "$Tls/own.key" "$Tls/own.crt" | install -m 600 -o "$Owner" /dev/stdin "$Tls/served.pem" && cp "$Tls/own.crt" "$Tls/served.crt"
+  install -m 600 -o "$Owner" "$Tls/own.key" "$Tls/served" && cat "$Tls/own.crt" >>"$Tls/served" && mv "$Tls/served" "$Tls/served.pem" && cp "$Tls/own.crt" "$Tls/served.crt"
 }
 
 # is_turn SECONDS: succeeds if this server may restart at this Unix time, and all voters are healthy. Each server has 90 seconds
