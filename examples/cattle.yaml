@@ -11,7 +11,8 @@ groups:
             ImageId: ami-0abc
             SecurityGroupIds: [sg-2]
             BlockDeviceMappings:
-              - DeviceName: /dev/xvda
+              # Ubuntu's root device. Amazon Linux and Debian have /dev/xvda.
+              - DeviceName: /dev/sda1
                 Ebs: { VolumeSize: 20, VolumeType: gp3, DeleteOnTermination: true }
           InstanceTypes: [t3.small, t3.medium]
           Subnets: [subnet-1, subnet-2, subnet-3]
@@ -22,8 +23,9 @@ groups:
         Properties:
           Init:
             - "#!/bin/sh"
-            - apt-get update -y
-            - apt-get install -y nginx
+            - until apt-get update && apt-get install -y nginx; do sleep 5; done
+          HealthCheck:
+            HTTP: { Port: 80, Path: / }
           Tags:
             tier: web
       Updating:

@@ -3,7 +3,8 @@
 #
 #   bash debian-image.sh                 for nats.yaml, postgres.yaml and valkey.yaml
 #   bash debian-image.sh nomad           for nomad.yaml
-#   bash debian-image.sh kubernetes      for kubernetes.yaml
+#   bash debian-image.sh kubernetes      for kubernetes.yaml, with the newest release
+#   bash debian-image.sh kubernetes 1.35 with that minor version: name it for a cluster that exists
 #   bash debian-image.sh ./install.sh    with your own software; the script runs as root
 #
 # It runs a t3.small for some minutes, in the default VPC or in the subnet SUBNET, which must reach the internet.
@@ -18,7 +19,9 @@ nomad() {
 }
 
 kubernetes() {
-  local source=https://pkgs.k8s.io/core:/stable:/v1.34/deb/
+  # The signing key of a version that is no longer maintained can expire.
+  local minor=${1:-$(curl -fsSL https://dl.k8s.io/release/stable.txt | cut -d . -f 1,2)}
+  local source=https://pkgs.k8s.io/core:/stable:/v${minor#v}/deb/
   curl -fsSL "${source}Release.key" -o /etc/apt/keyrings/kubernetes.asc
   echo "deb [signed-by=/etc/apt/keyrings/kubernetes.asc] $source /" >/etc/apt/sources.list.d/kubernetes.list
   apt-get update
@@ -28,7 +31,7 @@ kubernetes() {
 
 case ${1-} in
 '') software=true ;;
-nomad | kubernetes) software="$(declare -f "$1"); $1" ;;
+nomad | kubernetes) software="$(declare -f "$1"); $*" ;;
 *) software=$(cat -- "$1") ;;
 esac
 

@@ -13,6 +13,9 @@ groups:
             InstanceType: t3.medium
             IamInstanceProfile: { Name: kube-manager }
           Subnets: [subnet-1, subnet-2, subnet-3]
+          # The target group of the load balancer in Endpoint: TCP, port 6443.
+          TargetGroupARNs:
+            - arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/kube/73e2d6bc24d8a067
           Tags: { Name: kube-manager }
       Flavor:
         Plugin: kubernetes/manager

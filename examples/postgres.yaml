@@ -50,7 +50,7 @@ groups:
             etcd='10.0.1.91:2379,10.0.2.92:2379,10.0.3.93:2379'
             etcd_keys=/holdfast/$HOLDFAST_STACK_TAG/postgres-etcd/ids
             secrets=/postgres/$HOLDFAST_STACK_TAG/$HOLDFAST_GROUP
-            type patroni pg_lsclusters jq || { apt-get update && apt-get install -y patroni python3-etcd postgresql jq; }
+            type patroni pg_lsclusters jq || until apt-get update && apt-get install -y patroni python3-etcd postgresql jq; do sleep 5; done
             # The package's own empty database would hold the port.
             systemctl disable --now postgresql
             [ "$HOLDFAST_RESTORED" != 1 ] || [ -s /data/postgres/data/PG_VERSION ] || { echo 'the snapshot has no database in /data/postgres/data' >&2; exit 1; }

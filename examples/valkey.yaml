@@ -23,7 +23,7 @@ groups:
             set -e
             # The config files name the old primary and its Sentinels, so a restored copy would join them.
             [ "$HOLDFAST_RESTORED" != 1 ] || { echo 'refuses restored data, which would join its old cluster' >&2; exit 1; }
-            type valkey-server valkey-sentinel jq || { apt-get update && apt-get install -y valkey-server valkey-sentinel jq; }
+            type valkey-server valkey-sentinel jq || until apt-get update && apt-get install -y valkey-server valkey-sentinel jq; do sleep 5; done
             systemctl disable --now valkey-server valkey-sentinel
             dpkg --compare-versions "$(valkey-server -v | grep -oP 'v=\K[0-9.]+')" ge 8 || { echo 'needs Valkey 8 or newer: use Debian 13' >&2; exit 1; }
             install -d -o valkey /data/valkey

@@ -21,7 +21,7 @@ class Relays extends Stack {
       subnetConfiguration: [{ name: 'relays', subnetType: SubnetType.PUBLIC }],
     });
     const open = new SecurityGroup(this, 'Open', { vpc, description: 'Relays answer to the web' });
-    open.addIngressRule(Peer.anyIpv4(), Port.tcp(443));
+    open.addIngressRule(Peer.anyIpv4(), Port.tcp(80));
 
     const relays = vpc.publicSubnets.map((subnet, index) => {
       const name = `relay-${index + 1}`;

@@ -8,8 +8,11 @@ export const handler = flavor({
   prepare({ properties: { Megabytes = 64 } }) {
     return {
       init: `#!/bin/bash
-apt-get update && apt-get install --yes memcached
-memcached -u memcache -d -l 0.0.0.0 -m ${Megabytes}`,
+until apt-get update && apt-get install --yes memcached; do sleep 5; done
+# The package has started a server that listens only on the loopback address.
+sed -i '/^-[lm] /d' /etc/memcached.conf
+{ echo '-l 0.0.0.0'; echo '-m ${Megabytes}'; } >>/etc/memcached.conf
+systemctl restart memcached`,
       tags: { role: 'cache' },
     };
   },

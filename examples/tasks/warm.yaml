@@ -14,6 +14,6 @@ groups:
         Properties:
           Init:
             - "#!/bin/sh"
-            - apt-get update && apt-get install -y nginx
+            - until apt-get update && apt-get install -y nginx; do sleep 5; done
           HealthCheck: { HTTP: { Port: 80, Path: / } }
       Warm: { Size: 1 }

@@ -138,7 +138,10 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
           Instance: instance('web'),
           Flavor: {
             Plugin: 'vanilla',
-            Properties: { Init: ['#!/bin/sh', 'apt-get update -y', 'apt-get install -y nginx'] },
+            Properties: {
+              Init: ['#!/bin/sh', 'until apt-get update && apt-get install -y nginx; do sleep 5; done'],
+              HealthCheck: { HTTP: { Port: 80, Path: '/' } },
+            },
           },
         },
         offered: [

@@ -22,6 +22,11 @@ const LOOSE = `{ID: web, Properties: {Allocation: {Size: 2}, Instance: {Plugin: 
 /** The quickstart as it was released, before it retried the installation. */
 const QUICKSTART = textOf('aws-quickstart.yaml').replace(/until (dnf install -y nginx); .*/, '$1');
 
+/** The web tier as it was released, with Amazon Linux's root device and without retries. */
+const CATTLE = textOf('cattle.yaml')
+  .replace('/dev/sda1', '/dev/xvda')
+  .replace(/( +- )until .*/, '$1apt-get update -y\n$1apt-get install -y nginx');
+
 /** The local demo as it was released, before it named instance profiles. */
 const demo = (file: string): string => textOf(file).replace(/"IamInstanceProfile".*/g, '');
 
@@ -29,7 +34,7 @@ const demo = (file: string): string => textOf(file).replace(/"IamInstanceProfile
 it.each([
   [QUICKSTART, ['utglr2rnwrkhlirtnhur6pfmzqdq354q']],
   [demo('broken.json'), ['x5c247tbsqkv4e5phhnppbbs3t7plb5i']],
-  ['cattle.yaml', ['ye73jrcuukn3rwgcwykpyqtsnx3uyh3k']],
+  [CATTLE, ['ye73jrcuukn3rwgcwykpyqtsnx3uyh3k']],
   ['combo.yaml', ['d4trsgua5mssdw57lyht2dpk4i42xvag']],
   ['containerd.json', ['fprlcbm6w57fle26ts6dt22yqduyhum7']],
   ['etcd.json', ['4otbj5oybmadyvtb65wjqeqfck6qckjh']],

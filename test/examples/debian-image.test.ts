@@ -17,11 +17,14 @@ const build = (software: string, FAILS = '') =>
     encoding: 'utf8',
   });
 
-it.each(['', 'nomad', 'kubernetes'])('builds an image with "%s", and terminates its instance', (software) => {
-  const { status, stdout, stderr } = build(software);
-  expect([status, stdout]).toEqual([0, 'ami-1\n']);
-  expect(stderr).toMatch(new RegExp(`ssm-agent.*${software}.*poweroff.*call terminate-instances\\n$`, 's'));
-});
+it.each(['', 'nomad', 'kubernetes', 'kubernetes 1.35'])(
+  'builds an image with "%s", and terminates its instance',
+  (software) => {
+    const { status, stdout, stderr } = build(software);
+    expect([status, stdout]).toEqual([0, 'ami-1\n']);
+    expect(stderr).toMatch(new RegExp(`ssm-agent.*${software}.*poweroff.*call terminate-instances\\n$`, 's'));
+  },
+);
 
 it('creates no image if the setup fails, and launches nothing for a missing script', () => {
   const { status, stdout, stderr } = build('', 'instance-stopped');
