@@ -39,14 +39,16 @@ const forEnsemble = (cluster: string): readonly string[] => [
   '- LogicalIDs: an unused private address in each subnet.',
 ];
 
-const instance = (name: string): JsonObject => ({
+const instance = (name: string, input: JsonObject = {}): JsonObject => ({
   Plugin: 'aws/ec2-instance',
   Properties: {
-    RunInstancesInput: { ImageId: 'ami-0abc', InstanceType: 't3.small' },
+    RunInstancesInput: { ImageId: 'ami-0abc', InstanceType: 't3.small', ...input },
     Subnets: ['subnet-1', 'subnet-2', 'subnet-3'],
     Tags: { Name: name },
   },
 });
+
+const ONE_HOP = { MetadataOptions: { HttpPutResponseHopLimit: 1 } };
 
 const PROFILE = 'Instance.Properties.RunInstancesInput.IamInstanceProfile';
 
@@ -74,6 +76,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
   swarm: {
     about: [
       'A Docker swarm: three managers that keep a quorum, and workers. They are one cluster by its name.',
+      "The hop limit of 1 keeps containers from using their node's role, which can read a join token.",
       REPLACES,
       ...forCluster('the cluster "swarm", one with the role "manager" and one with "worker"'),
     ],
@@ -85,7 +88,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
           Allocation: { Size: 3 },
           Updating: { Count: 2 },
           Protect: true,
-          Instance: instance('managers'),
+          Instance: instance('managers', ONE_HOP),
           Flavor: { Plugin: 'swarm/manager', Properties: { Cluster: 'swarm' } },
         },
         offered: ['Updating.OnFailure', PROFILE, 'Alarm'],
@@ -96,7 +99,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
         properties: {
           Allocation: { Size: 3 },
           Updating: { MaxSurge: 1, MaxUnavailable: 0 },
-          Instance: instance('workers'),
+          Instance: instance('workers', ONE_HOP),
           Flavor: { Plugin: 'swarm/worker', Properties: { Cluster: 'swarm' } },
         },
         offered: [PROFILE, 'Flavor.Properties.EngineLabels'],
