@@ -97,6 +97,16 @@ const TASKS: Readonly<Record<string, Task>> = {
       expect(await json('group describe settings')).toMatchObject({ converged: true });
     },
   },
+  'upgrade-cluster.md': {
+    check: ({ running }) => {
+      expect(images(running('leases', /rollout.paused/)).sort()).toEqual([
+        'ami-0abc',
+        'ami-0abc',
+        'ami-0def',
+      ]);
+      expect(images(running('leases'))).toEqual(three('ami-0def'));
+    },
+  },
   'encryption.md': {
     check: ({ plane, running }) => {
       expect(running('locks')).toHaveLength(3);

@@ -77,7 +77,7 @@ export const etcdSchema = z
     Archive: archiveSchema({
       url: "URL of etcd-v<version>-linux-<arch>.tar.gz, 3.4 or newer, or of a copy in a bucket in the nodes' region that they can read",
       description: 'The etcd release to install if the image has none; Amazon Linux has no package',
-      example: 's3://shop-archives/etcd-v3.5.17-linux-amd64.tar.gz',
+      example: 's3://shop-archives/etcd-v3.5.32-linux-amd64.tar.gz',
     }),
   })
   .meta({
