@@ -99,6 +99,21 @@ describe("a swarm's planned drain", () => {
     OPTIONS,
   );
 
+  scenario(
+    'does not report its member as unhealthy',
+    async (world) => {
+      await swarm(world, async (_, run) => {
+        const result = await run();
+        await world.clock.sleep(150_000);
+        return result;
+      });
+      await restart(world);
+      await succeeds(world);
+      expect(await reports(world)).toEqual([]);
+    },
+    OPTIONS,
+  );
+
   const URGENT: Record<string, (world: World, id: string) => unknown> = {
     'a destroy': (world) => world.api('Group.Destroy', { ID }),
     'a Spot interruption': (world, id) => world.others.interruptSpot(id),

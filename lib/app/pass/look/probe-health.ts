@@ -58,11 +58,12 @@ export const probeHealth = async (
   const all = withReported(reports, reported);
   const isRunning = [...all.values()].some(({ running }) => running);
   const unchecked = uncheckedOf(records, all, now);
+  const terminating = terminatingInstances(orders);
   const { records: next, changed } = applyHealth(
     records,
     new Map([...all].filter(([id]) => !unchecked.has(id))),
     now,
-    terminatingInstances(orders),
+    terminating,
   );
   // A member of a quorum or a target group may stay unhealthy or unknown for long, and the reason can change meanwhile.
   const explained = next.filter(
@@ -73,6 +74,8 @@ export const probeHealth = async (
   // A longer grace covers EC2's delay anyway, so it needs no write.
   const isGraceShort = revision.spec.repair.graceSeconds < INITIALIZING_SECONDS;
   const delayed = next.filter((it, at) => isGraceShort && it.initializing !== records[at]?.initializing);
+  // A drain takes its member out of service on purpose.
+  const unexpected = changed.filter(({ id, health }) => health !== 'unhealthy' || !terminating.has(id));
   return {
     records: next,
     changed: [...new Set([...changed, ...explained, ...delayed])],
@@ -88,8 +91,8 @@ export const probeHealth = async (
     unregistered,
     undecided: undecided ?? new Set(),
     events: [
-      ...healthEvents(revision, records, changed, now),
-      ...unknownEvents(revision.spec.id, records, changed, terminatingInstances(orders), now),
+      ...healthEvents(revision, records, unexpected, now),
+      ...unknownEvents(revision.spec.id, records, changed, terminating, now),
     ],
   };
 };
