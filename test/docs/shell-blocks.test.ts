@@ -141,19 +141,19 @@ describe('a shell block', () => {
 describe('the figures that pages repeat', () => {
   const README = read('README.md');
 
-  it.each([
-    ['software dies on 1 of 4: ', /after (\d+) s, as with Auto Scaling/],
-    ['software dies on 20 of 20: ', /takes (\d+) s, against at least (\d+) s/],
-    ['software dies on 1 of 1: ', /by default: (\d+) s against (\d+) s/],
-    ['shared outage of 90 minutes, 6 members: terminated', /terminates (\d+) instances.* at least (\d+)/],
-  ])('compares with the model as the row "%s" does', (label, claim) => {
-    const cells = read('docs/internals/bench.md')
-      .split('\n')
+  const FIGURES = read('docs/reference/figures.md');
+  const cellsOf = (label: string) =>
+    BENCH.split('\n')
       .find((line) => line.startsWith(`| ${label}`))
       ?.split('|');
-    const leastIn = (cell = '') => String(Math.min(...(cell.match(/\d+/g) ?? []).map(Number)));
-    const [, own, model = own] = claim.exec(README) ?? [];
-    expect([own, model]).toEqual([leastIn(cells?.[2]), leastIn(cells?.at(-2))]);
+  const leastIn = (cell = '') => Math.min(...(cell.match(/\d+/g) ?? []).map(Number));
+  const besideModel = (label: string) => [leastIn(cellsOf(label)?.[2]), leastIn(cellsOf(label)?.at(-2))];
+
+  it('compare with the model of Auto Scaling as the bench does', () => {
+    const rows = [...FIGURES.matchAll(/^\| (.+) \| (\d+)( s)? \| (\d+)(?: s)? \|$/gm)];
+    expect(rows).toHaveLength(7);
+    for (const [, label, own, unit, model] of rows)
+      expect([Number(own), Number(model)], label).toEqual(besideModel(`${label}${unit ? ':' : ''}`));
   });
   const MONITORING = read('docs/reference/monitoring.md');
   const BENCH = read('docs/internals/bench.md');
@@ -167,24 +167,19 @@ describe('the figures that pages repeat', () => {
       ([, price]) => price ?? [],
     );
     const named = [...pricesOf(README), ...pricesOf(MONITORING)];
-    expect(named).toHaveLength(5);
+    expect(named).toHaveLength(2);
     expect(named.filter((price) => ![...listed, ...whole].includes(price))).toEqual([]);
-    expect(pricesOf(README)).toEqual([whole[0], whole[2], whole[4], whole.at(-1)]);
+    expect([...pricesOf(README), ...pricesOf(FIGURES)]).toEqual([whole[0], whole[0]]);
   });
 
   it('are the rows of the bench that they name', () => {
-    expect(withQuotedRows(README, BENCH)).toBe(README);
+    expect(withQuotedRows(FIGURES, BENCH)).toBe(FIGURES);
   });
 
-  it('are the times and calls that the bench measured', () => {
-    expect(BENCH).toMatch(/100 cattle: EC2 calls until every launch is accepted \| 3 calls/);
-    expect(README).toContain('A new group of 100 takes 3 EC2 calls.');
-    const rolls = [...BENCH.matchAll(/MaxUnavailable [\d%]+: time over the minimum \| ([\d.]+) ×/g)];
-    const most = Math.max(...rolls.map(([, times]) => Number(times)));
-    expect(rolls.length).toBeGreaterThan(6);
-    expect(most).toBeLessThanOrEqual(Number(/at most ([\d.]+) times the shortest time/.exec(README)?.[1]));
-    expect(BENCH).toMatch(/event, reads without lag \| 0 s/);
-    expect(BENCH).toMatch(/no event: EC2 no longer shows it at all \| 120 s/);
-    expect(README).toContain("within a second of EC2's event, or within 2 minutes");
+  it('are the times that the bench measured', () => {
+    const [own, model] = besideModel("software dies on 1 of 4, at AWS's timings");
+    expect(README).toMatch(new RegExp(`returns after ${own} s.* needs ${model} s`));
+    const roll = cellsOf("12 instances, MaxUnavailable 25%, at AWS's timings")?.at(-2) ?? '';
+    expect(README).toContain(`takes ${Math.round(Number.parseFloat(roll) / 60)} minutes`);
   });
 });

@@ -1,9 +1,15 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { sourceFiles } from '../architecture/source-files.js';
 import { PROTOCOL, PROTOCOL_PAGES } from './protocol-pages.js';
 
 const MAX_PAGES = 42;
 const MAX_BYTES = 355_000;
+
+it('keeps the README within 900 words', () => {
+  const text = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
+  expect(text.trim().split(/\s+/).length).toBeLessThanOrEqual(900);
+});
 
 describe('the manual outside docs/internals', () => {
   const pages = sourceFiles(['docs'], /\.md$/).filter(({ path }) => !path.startsWith('docs/internals/'));
