@@ -92,6 +92,10 @@ export const standInsOnOrder = (situation: Situation): number =>
 export const placesOnOrder = (situation: Situation): number =>
   onOrder(situation) - standInsOnOrder(situation);
 
+/** Counts the stand-ins and spares that are not surplus. */
+export const neededStandIns = ({ standIns }: Situation): number =>
+  Math.min(standIns.kept.size, standIns.instances.size);
+
 export const inBucket = (situation: Situation, bucket: Classified['bucket']): readonly Classified[] =>
   situation.members.filter((entry) => entry.bucket === bucket);
 

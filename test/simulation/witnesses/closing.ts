@@ -359,7 +359,10 @@ const openIn = (
     if (why !== undefined) open('down', `${why}; ${state()}`);
     return found;
   }
-  if (live.length !== size || wrong.length > 0)
+  const spares = live.filter(
+    ({ id }) => Object(properties).Ephemeral && truth.exceptions.isStandIn(id, group.id),
+  );
+  if (live.length - Math.min(spares.length, size) !== size || wrong.length > 0)
     open('liveness', `${live.length} live of ${size}, ${wrong.length} of no use or outdated; ${state()}`);
   else if (!group.status.converged)
     open('liveness', `as declared in truth, and does not know it; ${state()}`);

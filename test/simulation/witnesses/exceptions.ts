@@ -60,7 +60,11 @@ export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> =
     'Named silent cattle get stand-ins beyond the maximum size',
     'Each failing member gets one stand-in in another zone, beyond the maximum size',
   ],
-  isStandIn: ['Growth and refills count places', 'Due spares leave together'],
+  isStandIn: [
+    'Growth and refills count places',
+    'Due spares leave together',
+    "A runner's spare stays until it takes an empty place",
+  ],
   overruled: ['If that takes longer than `Repair.Grace`, it counts as missing meanwhile'],
   refused: ['Cattle outside a quorum then get a stand-in beyond the maximum size'],
   drained: ['A member that is out of service for good blocks no repair and no scale-out'],

@@ -49,6 +49,7 @@ export interface Declared {
   readonly updating?: Partial<Updating>;
   readonly hash?: typeof V1;
   readonly ephemeral?: true;
+  readonly scaleInTimeoutSeconds?: number;
   readonly lifetimeSeconds?: number;
   readonly pools?: readonly Pool[];
   readonly spot?: Partial<Spot>;
@@ -70,6 +71,7 @@ export const specOf = ({
   updating = {},
   hash = V1,
   ephemeral,
+  scaleInTimeoutSeconds,
   lifetimeSeconds,
   spot,
   warm,
@@ -96,6 +98,7 @@ export const specOf = ({
   },
   repair: { enabled: true, graceSeconds: 600, maxUnhealthy: percent(20), ...repair },
   ...(ephemeral ? { ephemeral } : {}),
+  ...(scaleInTimeoutSeconds && { scaleInTimeoutSeconds }),
   ...(lifetimeSeconds === undefined ? {} : { lifetimeSeconds }),
   ...(spot === undefined
     ? {}

@@ -6,6 +6,7 @@ import { interruptionAt } from '../../../core/member/hooks.js';
 import { isPresent } from '../../../core/member/instance.js';
 import { MAX_RETAINED, retainedOf, undecidedDrains } from '../../../core/member/retained.js';
 import type { SetAside } from '../../../core/member/set-aside.js';
+import { isUnusedStandIn } from '../../../core/member/stand-in.js';
 import type { DrainOrder } from '../../../core/order.js';
 import type { PassState } from '../pass-state.js';
 
@@ -17,6 +18,7 @@ const mayRetain = ({ group, revision, records }: PassState, { instance }: DrainO
     group.watch !== 'destroying' &&
     member !== undefined &&
     isPresent(member) &&
+    !isUnusedStandIn(member) &&
     interruptionAt(member) === undefined
   );
 };

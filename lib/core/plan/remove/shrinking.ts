@@ -6,7 +6,7 @@
 import type { Instant } from '../../base/ids.js';
 import type { Shrinking } from '../../group/group-record.js';
 import { declaredSize } from '../../spec/group-spec.js';
-import { type Situation, staying } from '../situation.js';
+import { neededStandIns, type Situation, staying } from '../situation.js';
 
 /** The limit of `GroupRecord.shrinking`. A further decrease replaces the newest entry, which only delays terminations. */
 const MOST_STEPS = 20;
@@ -16,7 +16,8 @@ export const shrinkingNow = (situation: Situation): readonly Shrinking[] => {
   const { spec, group, now } = situation;
   if (spec.scaleInTimeoutSeconds === undefined || group.watch !== 'watched') return [];
   const size = declaredSize(spec.allocation);
-  const present = staying(situation).length;
+  // A spare must not start the timeout of a later decrease.
+  const present = staying(situation).length - neededStandIns(situation);
   if (present <= size) return [];
   const stored = group.shrinking ?? [];
   const larger = stored.filter((step) => step.size > size && step.size < present).slice(0, MOST_STEPS - 1);

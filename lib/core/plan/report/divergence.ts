@@ -5,7 +5,15 @@ import type { Counts } from '../../plan.js';
 import { isHeld, isRolling } from '../../rollout.js';
 import { declaredSize } from '../../spec/group-spec.js';
 import { duplicatesIn } from '../launch/never-listed.js';
-import { hasDeclaredPlace, inBucket, launchOrders, type Situation, sizeOf, staying } from '../situation.js';
+import {
+  hasDeclaredPlace,
+  inBucket,
+  launchOrders,
+  neededStandIns,
+  type Situation,
+  sizeOf,
+  staying,
+} from '../situation.js';
 import { isExchanging } from '../spot/spot-exchange.js';
 
 /** Compares the members with the spec. A difference that a rollout explains is no divergence: the rollout has its own alarm. */
@@ -33,7 +41,7 @@ export const countsOf = (situation: Situation, { instances, healthy, upToDate }:
             placesOf(situation, placed) -
             (rolling ? ceiling - size : 0) -
             situation.zones.leaving.size -
-            Math.min(situation.standIns.kept.size, situation.standIns.instances.size),
+            neededStandIns(situation),
         ),
     outdated: explained ? 0 : placed.filter((entry) => entry.outdated && !isUnwell(entry)).length,
   };

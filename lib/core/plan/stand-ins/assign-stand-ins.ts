@@ -11,7 +11,7 @@ import { canStandIn } from '../remove/silent-members.js';
 import { placesOnOrder, type Situation, sizeOf, standInsOnOrder, staying } from '../situation.js';
 import { type Need, needsOf, standsInForFailed } from './needs.js';
 import { probeOf, relapsedStandIn, withProbeResult } from './probe.js';
-import { heldSpares, stableAt } from './spares.js';
+import { heldSpares, isSpareDue } from './spares.js';
 import { type Kept, NO_STAND_INS, type StandIns } from './stand-in-state.js';
 import { takingOver } from './take-over.js';
 import { mayHaveUnrecorded, recordedOrInferred } from './unrecorded.js';
@@ -144,9 +144,7 @@ const keepsStandIn = (
 ): boolean => {
   if (entry.bucket !== 'healthy') return true;
   const getsSpare = cause === 'zone-failure' || (cause !== 'unreached' && standsInForFailed(situation));
-  return (
-    getsSpare && size <= declaredSize(situation.spec.allocation) && !situation.now.reached(stableAt(entry))
-  );
+  return getsSpare && size <= declaredSize(situation.spec.allocation) && !isSpareDue(situation, entry);
 };
 
 /** Counts the places that neither a member nor an order fills. */

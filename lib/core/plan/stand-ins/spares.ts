@@ -2,6 +2,7 @@
 
 import type { Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
+import { asideText } from '../../member/set-aside.js';
 import { type Blocker, deferred, type Wait, wait } from '../../wait.js';
 import type { Situation } from '../situation.js';
 import { keepsZonesEven } from './even-zones.js';
@@ -9,7 +10,11 @@ import { keepsZonesEven } from './even-zones.js';
 const STABLE_MINUTES = 15;
 
 /** Each member has its own time. With one for all, a single flapping member would keep every spare. */
-export const stableAt = ({ member }: Classified): Instant => member.healthSince + STABLE_MINUTES * 60_000;
+const stableAt = ({ member }: Classified): Instant => member.healthSince + STABLE_MINUTES * 60_000;
+
+/** Whether a recovered member gives up its spare. Nothing shows whether a runner is busy, so its spare waits for an empty place. */
+export const isSpareDue = ({ spec, now }: Situation, entry: Classified): boolean =>
+  !spec.ephemeral && now.reached(stableAt(entry));
 
 interface Demand {
   /** The stand-ins that no member claims. */
@@ -19,7 +24,10 @@ interface Demand {
   readonly isRefillDue: boolean;
 }
 
-/** The unclaimed spares that stay: one for each place whose new instance is not healthy yet. `others`: all but the kept members. */
+/**
+ * The unclaimed spares that stay: one for each place whose new instance is not healthy yet, and protected ones if no other can go
+ * instead. `others`: all but the kept members.
+ */
 export const heldSpares = (
   situation: Situation,
   others: readonly Classified[],
@@ -32,7 +40,9 @@ export const heldSpares = (
   const starting = others.filter((entry) => !standIns.has(entry) && isStarting(entry)).length;
   const awaited = keepsZonesEven(situation) ? Math.max(0, open + starting) : 0;
   const usable = ['healthy', 'booting'].flatMap((it) => spares.filter(({ bucket }) => bucket === it));
-  return usable.slice(0, Math.min(unclaimed, awaited));
+  const guarded = spares.filter(({ protection }) => protection !== undefined);
+  const stuck = guarded.slice(0, Math.max(0, unclaimed - (spares.length - guarded.length)));
+  return [...new Set([...stuck, ...usable])].slice(0, Math.max(stuck.length, Math.min(unclaimed, awaited)));
 };
 
 const isStarting = ({ bucket, member }: Classified): boolean =>
@@ -41,8 +51,10 @@ const isStarting = ({ bucket, member }: Classified): boolean =>
 /** The terminations of spares that wait. */
 export const spareWaits = (situation: Situation): readonly Wait[] => [
   ...recoveryWaits(situation),
-  ...waitsOf(situation.standIns.held, () =>
-    deferred('stand-in', 'a spare stays until the new member is healthy'),
+  ...waitsOf(situation.standIns.held, ({ member, protection }) =>
+    protection === undefined
+      ? deferred('stand-in', 'a spare stays until the new member is healthy')
+      : deferred('protection', `${member.id} is ${asideText(protection)}`, { until: protection.until }),
   ),
 ];
 
@@ -55,11 +67,13 @@ const waitsOf = (
   return first === undefined ? [] : [wait(work, blockerOf(first))];
 };
 
-const recoveryWaits = ({ standIns: { recovered, kept } }: Situation): readonly Wait[] =>
+const recoveryWaits = ({ spec, standIns: { recovered, kept } }: Situation): readonly Wait[] =>
   waitsOf(
     [...recovered].sort((a, b) => stableAt(a) - stableAt(b)),
     (first) => {
       const { id } = first.member;
+      if (spec.ephemeral)
+        return deferred('spare', `${id} has recovered, and its stand-in stays until a runner finishes`);
       const reason = kept.get(id)?.cause === 'zone-failure' ? 'zone-unstable' : 'spare';
       const why = `${id} has recovered, and its stand-in stays until it has been healthy for ${STABLE_MINUTES} minutes`;
       return deferred(reason, why, { until: stableAt(first) });

@@ -61,6 +61,12 @@ describe('a group with a stand-in', () => {
     },
   );
 
+  it('starts no ScaleInTimeout for a spare, and gives a later decrease all of it', () => {
+    const runners = { ephemeral: true, scaleInTimeoutSeconds: 600 } as const;
+    expect(plan(runners, [...two, recovered, standIn]).shrinking).toBeUndefined();
+    expect(plan({ ...runners, size: 2 }, [...two, recovered, standIn]).actions).toEqual([]);
+  });
+
   it('does not prove its revision by a spare that outnumbers an outdated member', () => {
     const members = [...two, { ...recovered, configHash: V2 }, standIn];
     expect(plan({ updating: { strategy: 'opportunistic' } }, members)).toMatchObject({

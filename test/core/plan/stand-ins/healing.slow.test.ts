@@ -1,6 +1,7 @@
 /** Whole incidents on the planner's world, where a boot takes a minute. Only the machines are judged. */
 
 import { describe, expect, it } from 'vitest';
+import { instanceId } from '../../../../lib/core/base/ids.js';
 import { choicesOf } from '../../../support/planner/arbitrary-features.js';
 import type { Machine } from '../../../support/planner/planner-machines.js';
 import {
@@ -169,6 +170,33 @@ describe('a spare', () => {
     const { run } = site(8);
     run(4, first(8));
     expect(run(20, ({ index, age }) => index === 0 && age % 12 < 2)).toMatchObject({ running: 9, lost: 0 });
+  });
+
+  it('of a runner stays until it takes the place of one that finishes', () => {
+    const { world, run, idOf } = site(3, { ephemeral: true, pools: ZONES });
+    run(2, first(1));
+    expect(run(40)).toMatchObject({ running: 4 });
+    expect(world.converged()).toBe(true);
+    world.finish(idOf(1));
+    expect(run(2)).toMatchObject({ running: 3, launched: 1 });
+  });
+
+  it('of a runner leaves with a smaller size', () => {
+    const { commit, run } = site(3, { ephemeral: true });
+    run(2, first(1));
+    run(20);
+    commit({ size: 2 });
+    expect(run(1)).toMatchObject({ running: 2 });
+  });
+
+  it('stays while it is protected, and costs no member', () => {
+    const { world, run, idOf } = site(3);
+    run(4, first(2));
+    const [at, instance] = [world.now(), instanceId(idOf(3))];
+    world.command({ aside: [{ instance, as: 'protected', reason: 'job', at, until: at + 30 * MINUTE }] });
+    expect(run(29)).toMatchObject({ running: 4, lost: 0, launched: 2 });
+    expect([world.alive().at(-1), world.converged()]).toEqual([instance, true]);
+    expect(run(2)).toMatchObject({ running: 3, lost: 0 });
   });
 
   it('does not delay a smaller size', () => {
