@@ -47,6 +47,7 @@ export const hooked = (store: GroupStore, hook: StoreHook): GroupStore => ({
   putFleet: (...given) => hook('putFleet', () => store.putFleet(...given)),
   putEvacuation: (...given) => hook('putEvacuation', () => store.putEvacuation(...given)),
   putShortages: (...given) => hook('putShortages', () => store.putShortages(...given)),
+  putQuotaRefusals: (...given) => hook('putQuotaRefusals', () => store.putQuotaRefusals(...given)),
   checkLog: (...given) => hook('checkLog', () => store.checkLog(...given)),
   putCheckLog: (...given) => hook('putCheckLog', () => store.putCheckLog(...given)),
   seenAt: (...given) => hook('seenAt', () => store.seenAt(...given)),

@@ -7,6 +7,7 @@ import type { Evacuation } from '../core/group/evacuation.js';
 import type { GroupChange, RevisionChange } from '../core/group/group-change.js';
 import type { GroupEvent } from '../core/group/group-event.js';
 import type { Freeze, GroupRecord, WatchState } from '../core/group/group-record.js';
+import type { QuotaRefusal } from '../core/group/quota-refusal.js';
 import type { Shortage } from '../core/group/shortage.js';
 import type { SweepFailure } from '../core/group/sweep-failure.js';
 import type { HookField } from '../core/member/hooks.js';
@@ -66,6 +67,8 @@ export interface FleetRecord {
   readonly evacuations?: readonly Evacuation[];
   /** Recent capacity errors of all groups, expired or not; absent for none. */
   readonly shortages?: readonly Shortage[];
+  /** Recent quota errors of all groups, expired or not; absent before the first. */
+  readonly quotaRefusals?: readonly QuotaRefusal[];
 }
 
 /**
@@ -265,6 +268,8 @@ export interface GroupStore extends FailureStore {
   putEvacuation(zone: string, evacuation: Evacuation | undefined): Promise<void>;
   /** Replaces the list. */
   putShortages(shortages: readonly Shortage[]): Promise<void>;
+  /** Replaces the list. */
+  putQuotaRefusals(refusals: readonly QuotaRefusal[]): Promise<void>;
   /** The pending health checks and the age of each group's health; empty before the first write. */
   checkLog(): Promise<CheckLog>;
   /** Replaces the log. It needs no guard: a lost write delays the results by one sweep. */

@@ -347,6 +347,10 @@ export function memoryGroupStore(options: MemoryStoreOptions = {}): GroupStore {
       const value = { ...rest, ...(shortages.length === 0 ? {} : { shortages }) };
       table.fleet = frozenCopy({ schemaVersion: known, value });
     },
+    putQuotaRefusals: async (quotaRefusals) => {
+      const rest = table.fleet ? understood(table.fleet, 'the fleet').value : {};
+      table.fleet = frozenCopy({ schemaVersion: known, value: { ...rest, quotaRefusals } });
+    },
     checkLog: async () => table.checkLog ?? { groups: [] },
     putCheckLog: async (log) => {
       table.checkLog = frozenCopy(log, true);

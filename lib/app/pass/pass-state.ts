@@ -68,6 +68,7 @@ export interface PassState {
   ghosts: readonly ClusterMember[];
   /** Recent capacity errors of all groups, as read when the pass began. */
   shortages?: Observation['shortages'];
+  quotaRefusals?: Observation['quotaRefusals'];
   /** The group's credit for launches, once this pass has changed it; see `creditOf`. */
   credit?: GroupRecord['launchCredit'];
   /** The last plan has launches for which no turn was free. */

@@ -78,6 +78,7 @@ export const passOver = async (
     const fleet = await runtime.store.fleet();
     const state = await stateOf(runtime, await followFleet(runtime, group, fleet), invocation);
     state.shortages = fleet.shortages;
+    state.quotaRefusals = fleet.quotaRefusals;
     if (verdict !== undefined) await saveVerdict(state, verdict, false);
     const plan = await converge(state, wake, step).catch(async (error: unknown) => {
       if (error instanceof NotObservedError) await markNotObserved(state, error);

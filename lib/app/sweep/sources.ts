@@ -1,4 +1,5 @@
 import { evacuationsNow } from '../../core/group/evacuation.js';
+import { yieldedUntil } from '../../core/group/quota-refusal.js';
 import type { InstanceDescription } from '../../core/member/instance.js';
 import type { LoadSeen } from '../../core/scaling/load-changed.js';
 import type { GroupSummary } from '../../ports/group-store.js';
@@ -25,6 +26,8 @@ export interface Seen {
   readonly load?: LoadSeen | undefined;
   readonly hasOtherClusterId?: boolean;
   readonly hasNewEvacuation?: boolean | undefined;
+  /** Spares and probes yield some quota now. */
+  readonly isQuotaNeeded?: boolean;
 }
 
 /** Starts all sources side by side. @returns a group's part of each. No part rejects, or settles after the deadline. */
@@ -35,7 +38,7 @@ export const startSources = (
   const targetsOf = sweepTargets(run, groups);
   const loadOf = sweepLoads(run, groups);
   const identityOf = sweepIdentities(run, groups);
-  const evacuation = isolated(run, 'read evacuations', () => hasNewEvacuation(run));
+  const fleet = isolated(run, 'read evacuations', () => fleetNews(run));
   return (group, provider) => [
     provider.instances(group).then((instances) => ({ instances })),
     provider.status(group).then((status) => ({ status })),
@@ -45,10 +48,15 @@ export const startSources = (
     ...(group.status.asksNodes
       ? [identityOf(group).then((hasOtherClusterId) => ({ hasOtherClusterId }))]
       : []),
-    evacuation.then(({ value }) => ({ hasNewEvacuation: value })),
+    fleet.then(({ value }) => value ?? {}),
   ];
 };
 
-/** An evacuation command may crash before it reaches every group, and idle groups would never learn of it. */
-const hasNewEvacuation = async ({ runtime, now }: SweepRun): Promise<boolean> =>
-  evacuationsNow((await runtime.store.fleet()).evacuations, now).some(({ at }) => now - at < 2 * SWEEP_MS);
+const fleetNews = async ({ runtime, now }: SweepRun): Promise<Seen> => {
+  const { evacuations, quotaRefusals = [] } = await runtime.store.fleet();
+  return {
+    // An evacuation command may crash before it reaches every group, and idle groups would never learn of it.
+    hasNewEvacuation: evacuationsNow(evacuations, now).some(({ at }) => now - at < 2 * SWEEP_MS),
+    isQuotaNeeded: quotaRefusals.some((it) => now < yieldedUntil(it)),
+  };
+};

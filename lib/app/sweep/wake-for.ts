@@ -43,6 +43,7 @@ const isDue = ({ runtime, now }: SweepRun, group: GroupSummary): boolean =>
 
 const hasNews = (run: SweepRun, group: GroupSummary, seen: Seen): boolean =>
   (group.watch === 'watched' && (seen.hasNewEvacuation === true || hasPluginFailed(group, seen))) ||
+  mayYieldQuota(group, seen) ||
   hasLoadNews(run, group, seen) ||
   seen.nodes?.value?.hasUnrecordedPasses ||
   hasLostVolume(group, seen) ||
@@ -53,6 +54,10 @@ const hasNews = (run: SweepRun, group: GroupSummary, seen: Seen): boolean =>
   hasLeaderNews(group, seen) ||
   hasLeaderTargetNews(group, seen) ||
   hasDiskChanged(group, seen);
+
+/** The group may have a spare or a probe. */
+const mayYieldQuota = ({ status, breaker }: GroupSummary, { isQuotaNeeded }: Seen): boolean =>
+  isQuotaNeeded === true && (status.instances > status.declared || breaker.openSince !== undefined);
 
 /** When a plugin cannot list, a pass of each of its groups records that the group is not observed. */
 const hasPluginFailed = ({ status }: GroupSummary, { instances }: Seen): boolean =>

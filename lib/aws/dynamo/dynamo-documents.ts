@@ -24,6 +24,7 @@ type Documents = Pick<
   | 'putFleet'
   | 'putEvacuation'
   | 'putShortages'
+  | 'putQuotaRefusals'
   | 'seenAt'
   | 'putSeenAt'
   | 'sweepFailure'
@@ -82,6 +83,7 @@ export function dynamoDocuments(table: DynamoTable): Documents {
         ...(item.freeze === undefined ? {} : { freeze: item.freeze }),
         ...(evacuations.length === 0 ? {} : { evacuations }),
         ...(item.shortages === undefined ? {} : { shortages: item.shortages }),
+        ...(item.quotaRefusals === undefined ? {} : { quotaRefusals: item.quotaRefusals }),
       } as FleetRecord;
     },
     putFleet: ({ freeze }) => setOfFleet({ freeze }),
@@ -89,6 +91,7 @@ export function dynamoDocuments(table: DynamoTable): Documents {
     putEvacuation: (zone, evacuation) =>
       setOfFleet({ [`${EVACUATED}${zone.replace(/\W/g, '_')}`]: evacuation }),
     putShortages: (shortages) => setOfFleet({ shortages: shortages.length === 0 ? undefined : shortages }),
+    putQuotaRefusals: (quotaRefusals) => setOfFleet({ quotaRefusals }),
     seenAt: async () => {
       const item = await table.get(SEEN_KEY, 'what was last seen');
       return typeof item?.at === 'number' ? item.at : undefined;

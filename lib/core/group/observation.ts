@@ -13,6 +13,7 @@ import type { Revision } from '../spec/group-spec.js';
 import type { SpotPrice } from '../spec/markets.js';
 import type { VolumeDescription } from '../volumes/volume.js';
 import type { MemberRemovalFailure } from './group-status.js';
+import type { QuotaRefusal } from './quota-refusal.js';
 import type { Shortage } from './shortage.js';
 
 /** The input of a plan: the ledger and EC2, read under the lease. */
@@ -58,6 +59,8 @@ export interface Observation {
   readonly volumes?: readonly VolumeDescription[];
   /** Recent capacity errors of all groups. */
   readonly shortages?: readonly Shortage[];
+  /** Recent quota errors of all groups. */
+  readonly quotaRefusals?: readonly QuotaRefusal[];
   /** The group's turn under the account's limit on launched instances, while it waits for it. */
   readonly launchTurn?: Instant;
   /** Whether this pass has run a launch check; absent if the group gets none. */

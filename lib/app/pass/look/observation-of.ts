@@ -52,6 +52,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
     ...(kept.size === 0 ? {} : { kept }),
     ...(state.volumes === undefined ? {} : { volumes: state.volumes }),
     ...(state.shortages === undefined ? {} : { shortages: state.shortages }),
+    ...(state.quotaRefusals && { quotaRefusals: state.quotaRefusals }),
     ...(launchTurn > runtime.clock.now() ? { launchTurn } : {}),
     ...(state.prices === undefined ? {} : { prices: state.prices }),
     ...(state.alarms === undefined ? {} : { alarms: state.alarms }),

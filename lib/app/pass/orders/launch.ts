@@ -19,6 +19,7 @@ import {
   TOKEN_KEPT_MS,
 } from '../../../core/order.js';
 import { afterSuccess, withHolds } from '../../../core/plan/launch/holds.js';
+import { quotaOfLaunch } from '../../../core/plan/launch/quota-class.js';
 import { type LaunchMemory, recordRefusal } from '../../../core/plan/launch/record-refusal.js';
 import { candidateNote } from '../../../core/revision/candidate.js';
 import { fallbackOf } from '../../../core/revision/untried.js';
@@ -32,6 +33,7 @@ import type { Answer } from './launch-answer.js';
 import { nameHolders } from './name-holder.js';
 import { noteOpenError } from './open-errors.js';
 import { sendToPlugin } from './plugin-launch.js';
+import { shareQuotaRefusal } from './share-quota-refusal.js';
 import { shareShortage } from './share-shortage.js';
 
 /** RunInstances answers within seconds. The client gives up after this long, including its wait for the rate limiter. */
@@ -87,6 +89,8 @@ export const issueLaunches = async (
     const reason = `${answer.reason}${revision && why === 'refused' ? candidateNote(revision, order) : ''}`;
     const facts = { spotFull: why === 'no-room' && order.market === 'spot' };
     await publishEvent(state, 'launch.failed', reason, { what: order.id, facts });
+    if (why === 'no-quota' && revision)
+      await shareQuotaRefusal(state, order, quotaOfLaunch(revision, order, state.records));
     const mayBeTags = why === 'refused' && refusal?.subject === undefined && revision !== undefined;
     if (mayBeTags && (await blameTags(state, order, revision, answer.reason))) continue;
     if (why !== 'unwanted')

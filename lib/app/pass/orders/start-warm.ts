@@ -7,6 +7,7 @@ import type { MemberEvent } from '../../../core/member/transition.js';
 import type { StartOrder } from '../../../core/order.js';
 import { runningIn } from '../../../core/plan/launch/closed-pools.js';
 import { withHolds } from '../../../core/plan/launch/holds.js';
+import { quotaOfMember } from '../../../core/plan/launch/quota-class.js';
 import { NO_CAPACITY_MS } from '../../../core/plan/placement.js';
 import { afterStarts } from '../../../core/plan/warm/denied-start.js';
 import type { Action, Plan } from '../../../core/plan.js';
@@ -14,6 +15,7 @@ import type { StartOutcome } from '../../../ports/instance-provider.js';
 import { publishEvents } from '../../publish-events.js';
 import { hasTimeFor, type PassState, saveEvents, saveGroup } from '../pass-state.js';
 import { noteOpenError } from './open-errors.js';
+import { shareQuotaRefusal } from './share-quota-refusal.js';
 
 const CALL_MS = 25_000;
 
@@ -48,6 +50,9 @@ export const startWarm = async (state: PassState): Promise<void> => {
     }
   }
   if (closed.size === 0) return;
+  const refused = orders.find((it) => !it.standIn && outcomes.get(it.instance)?.kind === 'no-quota');
+  const member = state.records.find(({ id }) => id === refused?.instance);
+  if (refused && member) await shareQuotaRefusal(state, refused, quotaOfMember(member));
   const denial = [...outcomes.values()].find((it) => it.kind === 'denied');
   await saveEvents(state, ({ id }) => changes.get(id));
   await publishEvents(state.runtime, events);

@@ -9,6 +9,7 @@ import type { Replacements } from '../replacements.js';
 import { onOrder, type PartialPlan, type Situation, sizeOf } from '../situation.js';
 import { interruptionNote } from '../spot/interruptions.js';
 import { isProbing, revisionToProbe } from '../stand-ins/probe.js';
+import { whyNoProbe } from '../stand-ins/yield-quota.js';
 import { type PoolChooser, poolChooser } from './choose-pools.js';
 import { growthToLaunch } from './growth.js';
 import { unproved, whyMissing } from './last-ended.js';
@@ -259,6 +260,8 @@ const launchFrom = (
   const chosen = first.length > 0 || preferred === allowed ? first : choose(allowed);
   const missing = source.count - total(chosen);
   const isProbe = source.row.pace === 'probe' && isProbing(situation, source.revision);
+  const yielded = isProbe && chosen[0] && whyNoProbe(situation, source.revision, chosen[0].pool);
+  if (yielded) return { actions: [], waits: [launchWait(source.count, yielded)] };
   const standIn = isProbe ? 'probe' : source.row.standIn;
   const actions = chosen.flatMap(({ pool, count: share, note, spotFull }) =>
     chunks(share, source.revision.pins.capabilities === undefined ? MAX_PER_ORDER : 1).map(

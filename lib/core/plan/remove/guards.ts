@@ -11,6 +11,7 @@ import { successorBlocker } from '../launch/successors.js';
 import { isReplacedOnVolumes } from '../leader-quorum.js';
 import { type Situation, sizeOf } from '../situation.js';
 import { passesBreaker } from '../stand-ins/probe.js';
+import { isYieldingProbe } from '../stand-ins/yield-quota.js';
 import { evacuationEnd } from '../zones/zones-left.js';
 import { keptForLaunch } from './launch-check.js';
 import { isFailedCanary } from './past-breaker.js';
@@ -47,7 +48,7 @@ export const GATES = {
   breaker: (situation, { entry }) => {
     const { holding, breaker, closesAt } = situation.breaker;
     const passes = entry.bucket === 'unhealthy' && (isFailedCanary(entry) || passesBreaker(situation, entry));
-    return holding && !passes
+    return holding && !passes && !isYieldingProbe(situation, entry)
       ? deferred('breaker', `breaker: ${breaker.reason ?? 'tripped'}`, { until: closesAt })
       : undefined;
   },

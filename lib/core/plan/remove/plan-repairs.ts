@@ -5,6 +5,7 @@ import { provedStandIns } from '../headcount.js';
 import { keptForScript } from '../launch/successors.js';
 import { hasDeclaredPlace, inBucket, type Situation, sizeOf } from '../situation.js';
 import { isProbing } from '../stand-ins/probe.js';
+import { isYieldingProbe, whyYielded } from '../stand-ins/yield-quota.js';
 import { LOST_TAGS } from './guards.js';
 import { hasFix, standInOrder } from './past-breaker.js';
 import { type Due, type Justification, type Pace, type Progress, withCounts } from './removal.js';
@@ -18,14 +19,20 @@ const failedMembers = (situation: Situation, { taken }: Progress): readonly Clas
 export const dueForRepair = (situation: Situation, progress: Progress): readonly Due[] => {
   const failed = failedMembers(situation, progress);
   const healthy = failed.length === 0 ? 0 : inBucket(situation, 'healthy').length;
-  return failed.map((entry) => ({
+  const due = failed.map((entry) => ({
     entry,
     why: entry.member.healthReason,
     what: `replace ${entry.member.id} (${entry.member.healthReason})`,
     justify: () => reasonOf(situation, entry, healthy),
     held: whyNot(situation, entry),
   }));
+  return [...due, ...yieldingProbes(situation)];
 };
+
+const yieldingProbes = (situation: Situation): readonly Due[] =>
+  inBucket(situation, 'booting')
+    .filter((entry) => isYieldingProbe(situation, entry))
+    .map((entry) => ({ entry, why: `a probe that is not healthy yet, and ${whyYielded(situation, entry)}` }));
 
 /** The failed members that a commit has outdated since the breaker opened. Without the breaker, repair would replace them. */
 export const dueForFix = (situation: Situation, progress: Progress): readonly Due[] => {

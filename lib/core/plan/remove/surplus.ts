@@ -11,6 +11,7 @@ import { hasDeclaredPlace, sizeOf } from '../situation.js';
 import { exchangedMember, preferredForScaleIn } from '../spot/spot-exchange.js';
 import { marketOf } from '../spot/spot-markets.js';
 import { needlessStandIns, noLongerKept } from '../stand-ins/scale-in.js';
+import { whyYielded } from '../stand-ins/yield-quota.js';
 import type { Due, Progress } from './removal.js';
 import { removalOrder } from './removal-order.js';
 import { scaleInStep } from './scale-in-pace.js';
@@ -101,8 +102,13 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
     .filter((entry) => spares.has(entry) || inStep.has(entry))
     .map((entry) => ({
       entry,
-      why: `${present.length} present, ${size} declared (${describe(entry, situation)})`,
+      why: `${present.length} present, ${size} declared (${describe(entry, situation)})${spares.has(entry) ? quotaNote(situation, entry) : ''}`,
     }));
+};
+
+const quotaNote = (situation: Situation, spare: Classified): string => {
+  const why = whyYielded(situation, spare);
+  return why === undefined ? '' : `; a spare, and ${why}`;
 };
 
 /** The failed members without a stand-in that a scale-in would remove first, if they were not protected. */

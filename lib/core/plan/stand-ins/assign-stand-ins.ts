@@ -11,7 +11,7 @@ import { canStandIn } from '../remove/silent-members.js';
 import { placesOnOrder, type Situation, sizeOf, standInsOnOrder, staying } from '../situation.js';
 import { type Need, needsOf, standsInForFailed } from './needs.js';
 import { probeOf, relapsedStandIn, withProbeResult } from './probe.js';
-import { heldSpares, isSpareDue } from './spares.js';
+import { dueSpares, heldSpares } from './spares.js';
 import { type Kept, NO_STAND_INS, type StandIns } from './stand-in-state.js';
 import { takingOver } from './take-over.js';
 import { mayHaveUnrecorded, recordedOrInferred } from './unrecorded.js';
@@ -119,6 +119,7 @@ const assign = (situation: Situation): StandIns => {
 const claimsOf = (situation: Situation, present: readonly Classified[], relapsed: Classified | undefined) => {
   const needOf = needsOf(situation, relapsed);
   const markOf = recordedOrInferred(situation, present);
+  const isDue = dueSpares(situation);
   const rankOf = ({ entry, before, launches }: Claim): number => {
     if (entry.bucket === 'healthy') return 3;
     return before === undefined ? 2 : Number(!launches);
@@ -129,7 +130,7 @@ const claimsOf = (situation: Situation, present: readonly Classified[], relapsed
       const before = markOf(entry);
       const need = entry.bucket === 'healthy' ? undefined : needOf(entry, standIns.has(entry));
       if (need !== undefined) claims.push({ entry, before, launches: true, ...need });
-      else if (before !== undefined && keepsStandIn(situation, entry, before))
+      else if (before !== undefined && keepsStandIn(situation, entry, before, isDue))
         claims.push({ entry, before, launches: false, cause: before.cause });
     }
     return claims.sort((a, b) => rankOf(a) - rankOf(b)).slice(0, sizeOf(situation));
@@ -141,10 +142,11 @@ const keepsStandIn = (
   situation: Situation,
   entry: Classified,
   { cause, size }: NonNullable<StandInMarks['hasStandIn']>,
+  isDue: (recovered: Classified) => boolean,
 ): boolean => {
   if (entry.bucket !== 'healthy') return true;
   const getsSpare = cause === 'zone-failure' || (cause !== 'unreached' && standsInForFailed(situation));
-  return getsSpare && size <= declaredSize(situation.spec.allocation) && !isSpareDue(situation, entry);
+  return getsSpare && size <= declaredSize(situation.spec.allocation) && !isDue(entry);
 };
 
 /** Counts the places that neither a member nor an order fills. */

@@ -6,6 +6,7 @@ import { asideText } from '../../member/set-aside.js';
 import { type Blocker, deferred, type Wait, wait } from '../../wait.js';
 import type { Situation } from '../situation.js';
 import { keepsZonesEven } from './even-zones.js';
+import { yieldsSpares } from './yield-quota.js';
 
 const STABLE_MINUTES = 15;
 
@@ -13,8 +14,14 @@ const STABLE_MINUTES = 15;
 const stableAt = ({ member }: Classified): Instant => member.healthSince + STABLE_MINUTES * 60_000;
 
 /** Whether a recovered member gives up its spare. Nothing shows whether a runner is busy, so its spare waits for an empty place. */
-export const isSpareDue = ({ spec, now }: Situation, entry: Classified): boolean =>
-  !spec.ephemeral && now.reached(stableAt(entry));
+export const dueSpares = (situation: Situation): ((recovered: Classified) => boolean) => {
+  let yields: boolean | undefined;
+  return (entry) => {
+    if (situation.spec.ephemeral) return false;
+    yields ??= yieldsSpares(situation);
+    return yields || situation.now.reached(stableAt(entry));
+  };
+};
 
 interface Demand {
   /** The stand-ins that no member claims. */

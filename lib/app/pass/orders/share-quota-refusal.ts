@@ -1,0 +1,24 @@
+import { isTransient } from '../../../core/base/errors.js';
+import { type Quota, withQuotaRefusal } from '../../../core/group/quota-refusal.js';
+import type { LaunchOrder } from '../../../core/order.js';
+import type { PassState } from '../pass-state.js';
+
+/**
+ * Records for all groups that EC2 has refused an order for this quota, unless its instances are extras themselves. The next refusal
+ * restores an entry that is lost to a concurrent write or to an error.
+ */
+export const shareQuotaRefusal = async (
+  state: PassState,
+  { standIn, warm }: Pick<LaunchOrder, 'standIn' | 'warm'>,
+  quota: Quota,
+): Promise<void> => {
+  if (standIn || warm || state.revision.pins.capabilities !== undefined) return;
+  const { store, clock } = state.runtime;
+  try {
+    const { quotaRefusals = [] } = await store.fleet();
+    state.quotaRefusals = withQuotaRefusal(quotaRefusals, state.group.id, quota, clock.now());
+    await store.putQuotaRefusals(state.quotaRefusals);
+  } catch (failure) {
+    if (!isTransient(failure)) throw failure;
+  }
+};
