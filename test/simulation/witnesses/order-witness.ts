@@ -340,11 +340,15 @@ const checkLaunches = (
     .filter(({ slot }) => slot === undefined || !held.has(slot))
     .reduce((sum, { id, count }) => sum + Math.max(0, count - truth.launchedBy(id)), 0);
   const outstanding = launching + starting;
+  // A place may be refilled beside a spare, but a failed member gets no stand-in beside one.
+  const standIns = live.filter(({ id }) => truth.exceptions.isStandIn(id, group.id)).length;
+  const isForPlaces = added.every((it) => !('standIn' in it));
+  const spares = isForPlaces ? Math.max(0, standIns - failing.size) : 0;
   // Warm members do not count towards the size.
   if (added.some(({ warm }) => !warm))
     check(
       'ceiling',
-      live.length + outstanding <=
+      live.length - spares + outstanding <=
         ceiling + Math.min(largest, live.filter(({ id }) => truth.exceptions.drained.has(id)).length),
       () =>
         `${name}: ${live.length} live and ${outstanding} ordered, at most ${ceiling}: ${added.map(({ reason }) => reason).join('; ')}`,
