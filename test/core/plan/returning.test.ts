@@ -135,6 +135,16 @@ describe('planGroup with members that return with their data', () => {
     expect(slots(planned({ records, cluster, volumes: volumes.slice(0, 1) }))).toEqual([]);
   });
 
+  it('launches no member onto its data while the parameter names another cluster', () => {
+    const group = groupOf({ volumes: FIVE.map((slot) => record(slot)) });
+    const observed = { members: away, foreign: [], volumes: FIVE.map(shown), identityDoubt: 'another ID' };
+    const launched = (conflict?: 'different') => {
+      const identity = { path: '/holdfast/us/db', id: 'a', members: [], conflict };
+      return slots(planGroup(group, revision, { ...observed, identity }, NOON));
+    };
+    expect([launched(), launched('different')]).toEqual([[first], []]);
+  });
+
   it('launches members whose volumes hold data before those that would found a cluster', () => {
     const volumes = FIVE.map((slot) => behind(slot, slot === first ? { blank: true } : {}));
     const result = planGroup(

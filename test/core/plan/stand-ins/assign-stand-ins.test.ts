@@ -40,6 +40,17 @@ describe('the record of stand-ins', () => {
     expect(plan({}, [healthy('i-1'), unhealthy('i-2', 0), ...silent]).actions).toMatchObject([{ count: 1 }]);
   });
 
+  it('has at most one for each place, although more members have failed', () => {
+    const members = [1, 2, 3, 4].map((n) => unhealthy(`i-${n}`, MINUTE));
+    const aside = members.map(
+      ({ id }) => ({ instance: id, as: 'protected', reason: 'job', at: NOON, until: NOON + MINUTE }) as const,
+    );
+    const standIns = ['i-s', 'i-t', 'i-u'].map((id) => healthy(id, { ...fresh, standIn: 'early' }));
+    const { actions, standInMarks } = plan({ size: 2 }, [...members, ...standIns], { aside });
+    expect(actions.filter(({ kind }) => kind === 'launch')).toEqual([]);
+    expect([...(standInMarks?.values() ?? [])].filter((it) => it.hasStandIn)).toHaveLength(2);
+  });
+
   it('gives spares and the members behind a probe a wait', () => {
     expect(plan({}, [...two, healthy('i-3', { hasStandIn, healthSince: NOON }), standIn])).toMatchObject({
       undone: [{ reason: 'spare', ends: { at: NOON + 15 * MINUTE } }],
