@@ -14,7 +14,7 @@ const REFUSALS: ReadonlySet<string> = new Set(['InvalidInput', 'NotSigned']);
 export async function strictPlan(
   context: Context,
   given: Given,
-  plan: (files: GroupFiles, given: Given) => Promise<CommandResult>,
+  plan: (files: GroupFiles, given: Given, refusal?: string) => Promise<CommandResult>,
 ): Promise<CommandResult> {
   let files: GroupFiles | undefined;
   try {
@@ -23,14 +23,14 @@ export async function strictPlan(
   } catch (error) {
     if (!given.flag('strict')) throw error;
     const failure = asFailure(error);
+    const why = failureText(failure);
     const lenient: Given = { ...given, flag: (name) => name !== 'strict' && given.flag(name) };
     // The first error is the one to report.
     const rest =
       files !== undefined && REFUSALS.has(failure.code)
-        ? await plan(files, lenient).catch(() => undefined)
+        ? await plan(files, lenient, why).catch(() => undefined)
         : undefined;
     if (rest === undefined && !given.flag('markdown')) throw error;
-    const why = failureText(failure);
     if (!context.json) context.io.stderr.write(`${why}\n`);
     return {
       text: [given.flag('markdown') && markdownRefusal(why), rest?.text].filter(Boolean).join('\n\n'),

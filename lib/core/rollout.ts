@@ -120,6 +120,9 @@ export const isHeld = (rollout: Rollout | undefined): rollout is Rollout =>
   rollout !== undefined &&
   (rollout.status === 'paused' || rollout.status === 'stopped' || rollout.status === 'failed');
 
+/** The reason after `stop-update`, in every release. An unwatch and `Strategy: opportunistic` stop a rollout with other reasons. */
+export const STOPPED_BY_USER = 'stopped by a user';
+
 /** The members that stay after a failed drain. A rollout that has finished keeps none. */
 export const undrainedOf = (rollout: Rollout | undefined): readonly InstanceId[] =>
   (isRolling(rollout) || isHeld(rollout) ? rollout.undrained : undefined) ?? [];

@@ -1,7 +1,7 @@
 import { RefusedError } from '../../core/base/errors.js';
 import type { EventName } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { isHeld, isRolling, type Rollout, type RolloutStatus } from '../../core/rollout.js';
+import { isHeld, isRolling, type Rollout, type RolloutStatus, STOPPED_BY_USER } from '../../core/rollout.js';
 import type { Params, Result } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
 import { command } from './command.js';
@@ -22,7 +22,7 @@ export const stopUpdate = (
       if (rollout === undefined || !STOPPABLE.has(rollout.status))
         throw new RefusedError(`group "${ID}" is not being updated`);
       const { until: _, ...rest } = rollout;
-      const stopped: Rollout = { ...rest, status: 'stopped', reason: 'stopped by a user', waitsFor: '' };
+      const stopped: Rollout = { ...rest, status: 'stopped', reason: STOPPED_BY_USER, waitsFor: '' };
       return { change: { rollout: stopped }, answer: { ID }, event: eventOf('rollout.stopped', stopped) };
     },
   });

@@ -42,8 +42,19 @@ export const changeOf = async (
     ...signedAtOf(record, request.origin),
     ...stackUpdatesAfter(request, record, entry),
     ...stackResourcesAfter(request, proposal, fleet.freeze),
+    ...(restoresSpec(request, proposal, fleet.freeze) && { restored: true }),
   };
 };
+
+/** An empty group adopts nothing. It counts as restored if the fleet is frozen and its commit restores another group. */
+const restoresSpec = (
+  { origin, restoresGroups }: CommitRequest,
+  { record, adoption }: Proposal,
+  fleetFreeze: Freeze | undefined,
+): boolean =>
+  record === undefined &&
+  (origin.mark ?? origin.stack) === undefined &&
+  Boolean(adoption.hasOwn || (restoresGroups && fleetFreeze));
 
 /** Records a document as the group's last file. An upload without the strict mode replaces only a mark of the same file. */
 export const documentFields = (
@@ -52,9 +63,11 @@ export const documentFields = (
   written: ParsedSpec,
   at: Pick<AppliedDocument, 'revision' | 'specHash'>,
 ): GroupChange => {
-  if (upload === undefined) return mark === undefined ? {} : { applied: { ...mark, ...at } };
+  const followed = record?.restored && { restored: undefined };
+  if (upload === undefined) return mark === undefined ? {} : { ...followed, applied: { ...mark, ...at } };
   const document = { ...markOf(written.properties), ...at };
   return {
+    ...followed,
     upload: { ...uploadMark(record, upload), allocation: written.spec.allocation, document },
     ...((mark !== undefined || record?.applied?.file === name) && { applied: { ...document, file: name } }),
   };

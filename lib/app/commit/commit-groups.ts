@@ -38,7 +38,8 @@ export const commitGroups = async (
   const proposed = await proposeAll(runtime, request);
   const first = await warnUnmanaged(runtime, proposed);
   const fresh = first.filter(({ record }) => !isRepeat(record, request));
-  const own = ({ parsed }: Proposal) => requestFor(request, parsed.spec.id);
+  const restoresGroups = fresh.some(({ record, adoption }) => record === undefined && adoption.hasOwn);
+  const own = ({ parsed }: Proposal) => requestFor({ ...request, restoresGroups }, parsed.spec.id);
   const joint = await jointIssues(runtime, fresh);
   const resumes = joint.length > 0 && (await isOpen(runtime, request.requestId, fresh));
   const issues = [

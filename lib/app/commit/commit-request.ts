@@ -22,6 +22,8 @@ export interface CommitRequest {
   readonly message?: string | undefined;
   /** Instances to terminate, stored in the same write, so that a scale-in removes these and no others. */
   readonly naming?: readonly NamedDestroy[];
+  /** A group of this commit has no record, and adopts this control plane's instances. */
+  readonly restoresGroups?: boolean;
   readonly basis: CommitPrecondition;
 }
 

@@ -200,10 +200,15 @@ export const diff: Command = {
   ],
   exits: CHANGES,
   run: (context, given) =>
-    strictPlan(context, given, (written, options) => diffOf(context, options, written)),
+    strictPlan(context, given, (written, options, refusal) => diffOf(context, options, written, refusal)),
 };
 
-async function diffOf(context: Context, given: Given, written: GroupFiles): Promise<CommandResult> {
+async function diffOf(
+  context: Context,
+  given: Given,
+  written: GroupFiles,
+  refusal?: string,
+): Promise<CommandResult> {
   const plans = await plansOf(context, written, changedOf(context, given, written));
   const target = await context.target();
   const markdown = given.flag('markdown');
@@ -223,7 +228,7 @@ async function diffOf(context: Context, given: Given, written: GroupFiles): Prom
   const details = new Map(groups.map(({ plan, lines }) => [plan.ID, lines]));
   const plain = withDrift(plansResult(plans, 'pretended', context, details), drift);
   const result = markdown
-    ? { ...plain, text: markdownPlans(groups, [...drift.notes, ...skippedNotes(written)]) }
+    ? { ...plain, text: markdownPlans(groups, [...drift.notes, ...skippedNotes(written)], refusal) }
     : plain;
   return given.flag('exitCode') && result.changed ? { ...result, exitCode: 5 } : result;
 }

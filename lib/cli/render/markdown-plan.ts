@@ -1,5 +1,5 @@
 import type { Committed } from '../../app/api-types.js';
-import { skippedLines } from './plan.js';
+import { skippedLines, withoutWarnings } from './plan.js';
 
 /** One group of a file: what committing it would do, and the lines of its spec that change. */
 export interface PlannedGroup {
@@ -11,8 +11,13 @@ export interface PlannedGroup {
 /** GitHub refuses comments of more than 65,536 characters, and GitLab of a million. */
 const LONGEST = 60_000;
 
-/** Formats plans as a comment on a pull request or merge request, with the spec diffs collapsed. */
-export function markdownPlans(groups: readonly PlannedGroup[], notes: readonly string[] = []): string {
+/** Formats plans as a comment on a pull request or merge request, with the spec diffs collapsed. A warning that `refusal` states is left out. */
+export function markdownPlans(
+  groups: readonly PlannedGroup[],
+  notes: readonly string[] = [],
+  refusal = '',
+): string {
+  const stated = refusal.slice(0, LONGEST_REFUSAL);
   const changed = groups.filter(({ plan }) => plan.Changed);
   const unchanged = groups.filter(({ plan }) => !plan.Changed).map(({ plan }) => code(plan.ID));
   const head = [
@@ -23,9 +28,9 @@ export function markdownPlans(groups: readonly PlannedGroup[], notes: readonly s
     ...(remarks.length === 0 ? [] : [fenced('text', remarks)]),
     ...(unchanged.length === 0 ? [] : [`Unchanged: ${unchanged.join(', ')}`]),
   ];
-  const whole = [...head, ...changed.map((it) => section(it, true)), ...rest].join('\n\n');
+  const whole = [...head, ...changed.map((it) => section(it, stated, true)), ...rest].join('\n\n');
   if (whole.length <= LONGEST) return whole;
-  const short = [...head, ...changed.map((it) => section(it, false)), ...rest].join('\n\n');
+  const short = [...head, ...changed.map((it) => section(it, stated, false)), ...rest].join('\n\n');
   const note = 'The changed lines are too many to show here; `holdfast group diff` has them.';
   return `${short.slice(0, LONGEST)}\n\n${note}`;
 }
@@ -38,11 +43,13 @@ export const markdownRefusal = (why: string): string => {
   return `### Holdfast: the commit would fail\n\n${fenced('text', shown)}`;
 };
 
-const section = ({ plan, lines }: PlannedGroup, withLines: boolean): string =>
+const section = ({ plan, lines }: PlannedGroup, stated: string, withLines: boolean): string =>
   [
     `#### ${code(plan.ID)}`,
-    fenced('text', plan.Plan.split('\n')),
-    ...plan.Warnings.map((warning) => `**Warning:** ${code(warning.replaceAll('\n', ' '))}`),
+    fenced('text', withoutWarnings(plan)),
+    ...plan.Warnings.filter((warning) => !stated.includes(warning)).map(
+      (warning) => `**Warning:** ${code(warning.replaceAll('\n', ' '))}`,
+    ),
     ...(withLines && lines.length > 0
       ? [`<details><summary>Changed lines</summary>\n\n${fenced('diff', lines)}\n\n</details>`]
       : []),

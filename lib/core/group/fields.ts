@@ -63,6 +63,7 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   restartBefore: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   lookedUp: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   lastDocument: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
+  restored: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   stackResources: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   stackUpdates: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   held: { writer: 'command', unwatch: 'kept', destroy: 'reset' },

@@ -207,6 +207,8 @@ export interface GroupRecord extends UnwatchMemory {
   readonly held?: { readonly size: number; readonly until: Instant };
   /** The last document that was committed with `--changed`. */
   readonly applied?: AppliedDocument;
+  /** The group was restored into an empty table, and no file has followed. Its first spec may hold operators' changes. */
+  readonly restored?: true;
   /** The newest upload and the Allocation that it declared. */
   readonly upload?: {
     readonly key: string;

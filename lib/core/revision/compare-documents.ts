@@ -30,7 +30,7 @@ export interface Conflict {
 }
 
 /** `Allow` confirms a commit, and has no effect on the group. */
-const isSetting = ([key]: KeyPath): boolean => key !== 'Allow';
+export const isSetting = ([key]: KeyPath): boolean => key !== 'Allow';
 
 /** The keys at which a group differs from its document, apart from its size. */
 export const driftedPaths = (document: Json, live: Json): readonly KeyPath[] =>

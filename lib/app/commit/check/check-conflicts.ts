@@ -1,6 +1,11 @@
-import type { Json } from '../../../core/base/json.js';
+import { changedPaths, type KeyPath } from '../../../core/base/json-path.js';
 import type { GroupRecord } from '../../../core/group/group-record.js';
-import { type Conflict, conflictsAmong, overwrites } from '../../../core/revision/compare-documents.js';
+import {
+  type Conflict,
+  conflictsAmong,
+  isSetting,
+  overwrites,
+} from '../../../core/revision/compare-documents.js';
 import { describeChange } from '../../../core/revision/describe-change.js';
 import { leftRevision } from '../../../core/revision/history.js';
 import { originOf } from '../../../core/revision/origin.js';
@@ -12,6 +17,7 @@ import type { CommitEffects } from '../commit-effects.js';
 import type { Findings } from '../findings.js';
 import { appliedProperties } from '../last-applied.js';
 import { readSteps } from '../read-steps.js';
+import { type ConflictLine, undoneStop, undoneUnwatch } from './undone-acts.js';
 
 const ALLOW = '"Allow": ["overwrite"]';
 
@@ -20,33 +26,79 @@ export const NEEDLESS_OVERWRITE = `${ALLOW} is not needed: remove it, or it will
 const UNKNOWN =
   "The last document is no longer known, so this commit is not checked for conflicts: it may undo an operator's change";
 
-/** Reports the live values that a `--changed` document overwrites, and the return of any document to a config that was rolled back. */
+const CREATED_AGAIN = 'The group was destroyed, and this document creates it again';
+
+/** Reports the operators' work that a `--changed` document undoes, and the return of any document to a config that was rolled back. */
 export const checkConflicts = async (commit: CommitEffects, runtime: Runtime): Promise<Findings> => {
-  const { origin, parsed, current } = commit;
+  const { origin, parsed } = commit;
   const record = commit.record?.watch === 'destroyed' ? undefined : commit.record;
   const returns = record === undefined || origin.again ? [] : undoneRollback(record, commit);
   // A resumed commit was compared when it was accepted.
-  if (origin.mark === undefined || origin.resumed !== undefined) return { warnings: returns };
-  const conflicts = record === undefined ? [] : await findConflicts(runtime, record, commit);
-  const unknown = conflicts === undefined ? [UNKNOWN] : [];
-  const lines = conflictLines(conflicts ?? [], current?.properties ?? null);
+  if (origin.mark === undefined || origin.resumed !== undefined) return { warnings: returns.map(returnText) };
+  const values = record === undefined ? [] : await overwrittenValues(runtime, record, commit);
+  const acts =
+    record === undefined ? [] : [...undoneUnwatch(record), ...(await undoneStop(runtime, record, commit))];
+  const lines = [...acts, ...(values ?? []).map((it) => valueLine(it, returns, commit))];
+  const unknown = values === undefined ? [UNKNOWN] : [];
+  const created = commit.record?.watch === 'destroyed' ? [CREATED_AGAIN] : [];
+  const unstated = returns.filter(({ change }) => !values?.some((it) => it.change === change));
   if (parsed.spec.allow.includes('overwrite')) {
-    const warnings = [...unknown, ...lines.map(({ text }) => `${text}; Allow accepts that`), ...returns];
-    return { warnings: warnings.length === 0 ? [NEEDLESS_OVERWRITE] : warnings };
+    const warnings = [
+      ...unknown,
+      ...lines.map(({ text }) => `${text}; Allow accepts that`),
+      ...unstated.map(returnText),
+    ];
+    return { warnings: [...created, ...(warnings.length === 0 ? [NEEDLESS_OVERWRITE] : warnings)] };
   }
-  const issues = lines.map(({ path, text }) => ({
+  const issues = lines.map(({ path, text, remedy }) => ({
     path,
-    message: `${text}; copy the live values from holdfast group inspect ${parsed.spec.id} into the file, or add ${ALLOW}`,
+    message: `${text}; ${remedy}, or add ${ALLOW}`,
   }));
-  const questions = returns.map((line) => `${line}; that needs ${ALLOW} in the document`);
+  const question = (it: Return) => `${returnText(it)}; that needs ${ALLOW} in the document`;
   return {
     issues: origin.strict ? issues : [],
-    warnings: [...unknown, ...issues.map(({ message }) => message), ...questions],
-    questions,
+    warnings: [...created, ...unknown, ...issues.map(({ message }) => message), ...unstated.map(question)],
+    questions: (origin.strict ? unstated : returns).map(question),
   };
 };
 
-/** @returns `undefined` if the last document is unknown. */
+/** The keys at which a document overwrites one change. */
+interface Overwritten {
+  readonly change: string;
+  readonly paths: readonly KeyPath[];
+}
+
+/** A return to the config of a revision that this change has rolled back. */
+interface Return {
+  readonly change: string;
+  readonly revision: number;
+}
+
+const returnText = ({ change, revision }: Return): string =>
+  `Undoes ${change}: returns to the config of revision ${revision}`;
+
+/** @returns one entry for each author, or `undefined` if the last document is unknown. */
+const overwrittenValues = async (
+  runtime: Runtime,
+  record: GroupRecord,
+  commit: CommitEffects,
+): Promise<readonly Overwritten[] | undefined> => {
+  const { current, parsed } = commit;
+  // The last file was lost with the table, so any value of the restored spec may be an operator's.
+  if (record.restored && record.applied === undefined && current !== undefined) {
+    const paths = changedPaths(current.properties, parsed.properties).filter(isSetting);
+    return paths.length === 0 ? [] : [{ change: 'the restored spec', paths }];
+  }
+  const conflicts = await findConflicts(runtime, record, commit);
+  return (
+    conflicts &&
+    [...new Set(conflicts.map(({ step }) => step))].map((step) => ({
+      change: changeText(step),
+      paths: conflicts.filter((it) => it.step === step).map(({ path }) => path),
+    }))
+  );
+};
+
 const findConflicts = async (
   runtime: Runtime,
   record: GroupRecord,
@@ -67,27 +119,31 @@ const findConflicts = async (
   return conflictsAmong(found, await readSteps(runtime, record, since));
 };
 
-/** One line for each author. */
-const conflictLines = (conflicts: readonly Conflict[], live: Json) =>
-  [...new Set(conflicts.map(({ step }) => step))].map((step) => {
-    const paths = conflicts.filter((it) => it.step === step).map(({ path }) => path);
-    const keys = keyNames(paths, (path) => `live: ${shownValue(live, path) ?? 'not shown'}`);
-    return {
-      path: ['Properties', ...(paths[0] ?? [])].join('.'),
-      text: `Undoes ${changeText(step)}: conflict at ${keys}`,
-    };
-  });
+const valueLine = (
+  { change, paths }: Overwritten,
+  returns: readonly Return[],
+  { current, parsed }: CommitEffects,
+): ConflictLine => {
+  const keys = keyNames(
+    paths,
+    (path) => `live: ${shownValue(current?.properties ?? null, path) ?? 'not shown'}`,
+  );
+  const back = returns.find((it) => it.change === change);
+  return {
+    path: ['Properties', ...(paths[0] ?? [])].join('.'),
+    text: `Undoes ${change}: conflict at ${keys}${back ? `; returns to the config of revision ${back.revision}` : ''}`,
+    remedy: `copy the live values from holdfast group inspect ${parsed.spec.id} into the file`,
+  };
+};
 
 const changeText = (step: Conflict['step']): string => {
   if (step === undefined) return 'a change that the history no longer has';
   return `${step.hasGap ? 'a change up to ' : ''}${describeChange(step.entry)}`;
 };
 
-const undoneRollback = (record: GroupRecord, { parsed }: CommitEffects): readonly string[] => {
+const undoneRollback = (record: GroupRecord, { parsed }: CommitEffects): readonly Return[] => {
   const last = leftRevision(record, parsed.spec.configHash);
   if (last === undefined) return [];
   const rollback = record.history.find((it) => it.number === last.number + 1 && originOf(it) === 'rollback');
-  return [
-    `Undoes ${rollback ? describeChange(rollback) : 'a rollback'}: returns to the config of revision ${last.number}`,
-  ];
+  return [{ change: rollback ? describeChange(rollback) : 'a rollback', revision: last.number }];
 };

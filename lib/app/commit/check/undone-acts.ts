@@ -1,0 +1,64 @@
+/** Conflicts with an operator's acts that change no spec (docs/internals/protocol/rollouts.md#conflicts). */
+
+import type { Json } from '../../../core/base/json.js';
+import { agreeAt, changedPaths } from '../../../core/base/json-path.js';
+import type { GroupRecord } from '../../../core/group/group-record.js';
+import { STOPPED_BY_USER } from '../../../core/rollout.js';
+import { hashedParts } from '../../../core/spec/config-hash.js';
+import type { StoredSpec } from '../../../core/spec/group-spec.js';
+import { resolvedOf } from '../../../core/spec/resolved.js';
+import { keyNames } from '../../../core/text/key-names.js';
+import type { Runtime } from '../../runtime.js';
+import type { CommitEffects } from '../commit-effects.js';
+import { lastFile } from '../last-applied.js';
+
+export interface ConflictLine {
+  readonly path: string;
+  readonly text: string;
+  /** The way to resolve the conflict without `Allow`. */
+  readonly remedy: string;
+}
+
+/** A stack's Delete unwatches too, and a first file may then take the group over. */
+export const undoneUnwatch = (record: GroupRecord): readonly ConflictLine[] =>
+  record.watch === 'free' && (lastFile(record) !== undefined || record.restored)
+    ? [
+        {
+          path: '',
+          text: 'Undoes the unwatch: conflict, because Holdfast would repair and terminate its instances again',
+          remedy: `run holdfast group watch ${record.id} first`,
+        },
+      ]
+    : [];
+
+/** A document that differs in any of the stopped release's changes may be its fix, and is no conflict. */
+export const undoneStop = async (
+  { store }: Pick<Runtime, 'store'>,
+  { id, rollout, history, configHash }: GroupRecord,
+  { before, stored, rollsAnew }: CommitEffects,
+): Promise<readonly ConflictLine[]> => {
+  const isStopped = rollout?.status === 'stopped' && rollout.reason === STOPPED_BY_USER;
+  if (!isStopped || rollout.isRollback || rollout.configHash !== configHash || !before || !rollsAnew)
+    return [];
+  const from = history.find(({ number }) => number === rollout.from);
+  const earlier = from && (await store.spec(id, from.specHash));
+  if (earlier === undefined) return [];
+  const [was, stopped, next] = [launched(earlier), launched(before), launched(stored)];
+  const changes = changedPaths(was, stopped);
+  if (changes.length === 0 || !changes.every((path) => agreeAt(stopped, next, path))) return [];
+  const keys = changes.filter(([key]) => key !== 'images');
+  const what = keys.length === 0 ? 'images' : keyNames(keys);
+  return [
+    {
+      path: '',
+      text: `Undoes the stop-update of revision ${rollout.to}: conflict, because the new rollout keeps its ${what}`,
+      remedy: `take that change back, run holdfast group resume ${id} first`,
+    },
+  ];
+};
+
+/** A `Refresh` or a restart changes only the images behind the aliases. */
+const launched = (spec: Pick<StoredSpec, 'properties' | 'pins'>): Json => ({
+  ...hashedParts(spec.properties),
+  images: resolvedOf(spec),
+});
