@@ -45,10 +45,23 @@ export interface AdvanceInput {
 
 /** Advances a rollout as far as the observation allows: counts failures, passes phases and detects its end. */
 export const advanceRollout = (before: Rollout, input: AdvanceInput): Advanced => {
-  if (!isRolling(before)) return { rollout: before, cap: 0 };
+  if (!isRolling(before)) return { rollout: completedByRepair(before, input) ?? before, cap: 0 };
   // No timer: neither the window nor the deadline matters to a rollout that ends now.
   const ended = advance(before, { ...input, now: untimed(input.now) });
   return isRolling(ended.rollout) ? advance(before, input) : ended;
+};
+
+/** Repairs launch a rollback's target, so they can complete one that has failed. A resume would then replace nothing. */
+const completedByRepair = (rollout: Rollout, input: AdvanceInput): Rollout | undefined => {
+  const { status, isRollback, configHash, failedRevision, failure } = rollout;
+  const hasFailed = isRollback && (status === 'failed' || status === 'paused');
+  if (!hasFailed || configHash !== input.group.configHash || !isConverged(input)) return undefined;
+  return succeeded(
+    failedRevision === undefined
+      ? rollout
+      : { ...rollout, status: 'rolling-back', reason: failure?.why ?? rollout.reason },
+    input,
+  );
 };
 
 const advance = (before: Rollout, input: AdvanceInput): Advanced => {
