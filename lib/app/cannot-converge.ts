@@ -8,7 +8,7 @@ export interface CannotConverge {
 }
 
 /** Why a group cannot converge without user action; `undefined` while it still can. */
-export const whyCannotConverge = (group: GroupView): CannotConverge | undefined => {
+export const whyCannotConverge = (group: GroupView, acceptsRollback = false): CannotConverge | undefined => {
   const { ID, Watch, Rollout, Revision, Converged } = group;
   if (Watch !== 'watched') {
     return {
@@ -18,6 +18,7 @@ export const whyCannotConverge = (group: GroupView): CannotConverge | undefined 
   }
   // A rollout to an older revision is about to be superseded.
   if (Rollout === undefined || Rollout.To !== Revision || Rollout.AwaitsApproval) return undefined;
+  if (acceptsRollback && Rollout.Status === 'rolled-back') return undefined;
   const verdict = VERDICTS[Rollout.Status];
   if (verdict === undefined || (Converged && Rollout.Status !== 'rolled-back')) return undefined;
   const { From, To, FailedRevision, Replaced, Total, Reason, Failure } = Rollout;

@@ -24,7 +24,7 @@ const refused = (why: RegExp) => ({ exitCode: 1, err: expect.stringMatching(why)
 const warned = (why: RegExp) => ({ exitCode: 0, out: expect.stringMatching(why) });
 const operate = async (world: World, line: string) => {
   const { exitCode, err } = await holdfast(world, line);
- expect(exitCode, err).toBe(0);
+  expect(exitCode, err).toBe(0);
   await world.advance(400);
 };
 
@@ -61,21 +61,20 @@ describe('a changed file', () => {
     ALONE,
   );
 
-  for (const image of ['ami-0def', ALIAS])
+  for (const image of ['ami-0222', ALIAS])
     scenario(
       `conflicts if it rolls out a stopped release of ${image}, and not if it corrects it`,
       async (world) => {
-        publish(world, 'ami-0abc');
         await merge(world, web(ALIAS));
-        publish(world, 'ami-0def');
+        publish(world, 'ami-0222');
         await send(world, image === ALIAS ? 'restart web --yes' : 'commit - --changed', web(image));
-        await world.until('a canary', () => world.members('web').some((it) => it.imageId === 'ami-0def'));
+        await world.until('a canary', () => world.members('web').some((it) => it.imageId === 'ami-0222'));
         await operate(world, 'group stop-update web');
         expect(await merge(world, web(image, SCRIPT))).toMatchObject(
           refused(/stop-update.*group resume web/),
         );
         expect(await plan(world, web(image, TAG))).toMatchObject(PASSES);
-        expect(await plan(world, web('ami-0111', SCRIPT))).toMatchObject(PASSES);
+        expect(await plan(world, web('ami-0abc', SCRIPT))).toMatchObject(PASSES);
         await holdfast(world, 'group resume web');
         expect(await merge(world, web(image, SCRIPT))).toMatchObject(PASSES);
       },
@@ -110,6 +109,88 @@ describe('a changed file', () => {
         const { out } = await plan(world, web('ami-0def', TAG), flags);
         expect(out.match(/Undoes.*/g)).toEqual([expect.stringMatching(/ImageId.*config of revision 2/)]);
       }
+    },
+    ALONE,
+  );
+});
+
+describe('an automatic rollback', () => {
+  const auto = (image: string, more = {}) =>
+    web(image, { Updating: { OnFailure: 'rollback', HealthTimeout: '4m' }, ...more });
+  const reaches = (world: World, status: string) =>
+    world.until(status, async () => (await world.record('web')).rollout?.status === status, 1800);
+  /** Fails the rollout that launches the next instance. */
+  const failNext = async (world: World) => {
+    const booting = () => world.members('web').find((it) => it.state === 'running' && it.launchedAt >= since);
+    const since = world.now() - 1000;
+    await world.until('a new instance', () => booting() !== undefined);
+    world.others.impair(booting()?.id ?? '');
+  };
+  const exitCodes = async (world: World) => {
+    await world.advance(30);
+    return [(await holdfast(world, 'status')).exitCode, (await holdfast(world, 'group wait web')).exitCode];
+  };
+  const ROUTES = {
+    merge,
+    commit: (world: World, spec: SpecDocument) => world.commit(spec),
+    upload: (world: World, spec: SpecDocument) => world.upload('groups/web.json', JSON.stringify(spec)),
+  };
+
+  for (const [route, apply] of Object.entries(ROUTES))
+    scenario(
+      `is acknowledged by the ${route} of a revert, and not of an unchanged file`,
+      async (world) => {
+        await apply(world, auto(ALIAS));
+        await world.advance(400);
+        await apply(world, auto('ami-0bad'));
+        await reaches(world, 'rolled-back');
+        expect(await exitCodes(world)).toEqual([6, 3]);
+        await apply(world, auto(ALIAS));
+        expect(await exitCodes(world)).toEqual([0, 0]);
+        if (route !== 'commit')
+          expect(await plan(world, auto('ami-0bad'))).toMatchObject(refused(/automatic rollback/));
+
+        publish(world, 'ami-0222');
+        await holdfast(world, 'group restart web --yes');
+        await failNext(world);
+        await reaches(world, 'rolled-back');
+        await apply(world, auto(ALIAS));
+        expect(await exitCodes(world)).toEqual([6, 3]);
+      },
+      ALONE,
+    );
+
+  scenario(
+    'is acknowledged while it runs, and still fails the wait of its release',
+    async (world) => {
+      await merge(world, auto('ami-0abc'));
+      await world.commit(auto('ami-0bad'));
+      const waited = await holdfast(world, 'group wait web --timeout 30m', {
+        onSleep: async () => {
+          await world.advance(10);
+          if ((await world.record('web')).revision === 3) await world.commit(auto('ami-0abc', TAG));
+        },
+      });
+      expect(waited.exitCode).toBe(3);
+      expect(await exitCodes(world)).toEqual([0, 0]);
+    },
+    ALONE,
+  );
+
+  scenario(
+    'ends without a resume if it fails and repairs complete it',
+    async (world) => {
+      await merge(world, auto('ami-0abc'));
+      await world.commit(auto('ami-0bad'));
+      await reaches(world, 'rolling-back');
+      await failNext(world);
+      await reaches(world, 'failed');
+      await reaches(world, 'rolled-back');
+      await world.advance(60);
+      expect(await world.view('web')).toMatchObject({
+        Converged: true,
+        State: { Problems: [{ Name: 'rolled back' }] },
+      });
     },
     ALONE,
   );

@@ -135,7 +135,9 @@ export const describe = async (
     ...warmView(status.warm),
     ...refreshView(revision.spec, record, now),
     ...backupView(revision.spec, record, now),
-    ...(record.rollout === undefined ? {} : { Rollout: rolloutView(record.rollout, updating) }),
+    ...(record.rollout === undefined
+      ? {}
+      : { Rollout: rolloutView(record.rollout, updating, record.acknowledged) }),
     ...(status.quorumLost === undefined ? {} : { QuorumLost: status.quorumLost }),
     ...(status.clusterAlarm === undefined ? {} : { ClusterAlarm: status.clusterAlarm }),
     ...(record.steady === undefined ? {} : { Steady: record.steady.number }),

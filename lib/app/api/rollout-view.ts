@@ -6,7 +6,11 @@ import type { GroupSpec } from '../../core/spec/group-spec.js';
 import type { RevisionView, RolloutView } from '../api-types.js';
 import { iso } from './iso.js';
 
-export const rolloutView = (rollout: Rollout, updating: GroupSpec['updating']): RolloutView => ({
+export const rolloutView = (
+  rollout: Rollout,
+  updating: GroupSpec['updating'],
+  acknowledged?: number,
+): RolloutView => ({
   Status: rollout.status,
   From: rollout.from,
   To: rollout.to,
@@ -23,6 +27,7 @@ export const rolloutView = (rollout: Rollout, updating: GroupSpec['updating']): 
   ...(rollout.endedAt === undefined ? {} : { EndedAt: iso(rollout.endedAt) }),
   AwaitsApproval: waitsForApproval(rollout),
   ...(rollout.failedRevision === undefined ? {} : { FailedRevision: rollout.failedRevision }),
+  ...(acknowledged === rollout.number && { Acknowledged: true }),
   IsRollback: rollout.isRollback,
   Execution: rollout.execution,
   ...stepsOf(rollout, updating),

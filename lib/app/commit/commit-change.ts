@@ -12,6 +12,7 @@ import { volumeResets } from '../../core/volumes/wanted-shape.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Committed } from '../api-types.js';
 import type { Runtime } from '../runtime.js';
+import { acknowledgedBy } from './acknowledge.js';
 import type { CommitRequest } from './commit-request.js';
 import { lackOfRoom } from './item-room.js';
 import type { Origin } from './origin.js';
@@ -39,6 +40,7 @@ export const changeOf = async (
       revision: entry.number,
       specHash: entry.specHash,
     }),
+    ...acknowledgedBy(proposal),
     ...signedAtOf(record, request.origin),
     ...stackUpdatesAfter(request, record, entry),
     ...stackResourcesAfter(request, proposal, fleet.freeze),

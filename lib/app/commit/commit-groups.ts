@@ -10,6 +10,7 @@ import type { Committed } from '../api-types.js';
 import { publishEvents } from '../publish-events.js';
 import type { Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
+import { acknowledgedBy } from './acknowledge.js';
 import { holdsFor, StaleBasisError } from './basis.js';
 import { groupIssues, jointIssues } from './check-proposals.js';
 import { answersWith, changeOf, documentFields, entryOf, writtenIn } from './commit-change.js';
@@ -142,10 +143,13 @@ const recordDocument = async (
   const isNewSize = size !== undefined && size !== lastDocumentSize(record);
   const { mark, upload } = request.origin;
   const isNewUpload = upload !== undefined && record.upload?.document?.specHash !== record.specHash;
-  if (!isNewSize && !isNewUpload && mark === undefined) return;
+  const acknowledged = acknowledgedBy(proposal);
+  const wakes = mark !== undefined || isNewUpload || Object.keys(acknowledged).length > 0;
+  if (!isNewSize && !wakes) return;
   await runtime.store.command(
     record.id,
     {
+      ...acknowledged,
       ...(isNewSize && { lastDocument: { size, declared: record.declared } }),
       ...documentFields(record, request.origin, writtenIn(request, proposal.parsed), {
         revision: record.revision,
@@ -155,7 +159,7 @@ const recordDocument = async (
     },
     { intent: record.intent },
   );
-  if (mark !== undefined || isNewUpload) await wakeGroup(runtime, record.id);
+  if (wakes) await wakeGroup(runtime, record.id);
 };
 
 const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposal): Promise<Committed> => {
@@ -193,6 +197,7 @@ const write = async (runtime: Runtime, request: CommitRequest, proposal: Proposa
     },
   );
   await publishEvents(runtime, [event]);
-  if (proposal.changed || names || request.origin.mark) await wakeGroup(runtime, id);
+  const acknowledges = Object.keys(acknowledgedBy(proposal)).length > 0;
+  if (proposal.changed || names || request.origin.mark || acknowledges) await wakeGroup(runtime, id);
   return committed;
 };

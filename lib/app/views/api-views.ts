@@ -237,6 +237,8 @@ export interface RolloutView {
   readonly AwaitsApproval: boolean;
   /** The revision that failed, after an automatic rollback. */
   readonly FailedRevision?: number;
+  /** A document has taken back that revision's change. */
+  readonly Acknowledged?: true;
   /** The target is a revision that had converged before. */
   readonly IsRollback: boolean;
   /** Executions of the state machine started so far. */

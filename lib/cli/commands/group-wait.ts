@@ -162,6 +162,7 @@ async function waitFor(context: Context, target: Target, wish: Wish): Promise<Co
   const began = wish.began ?? clock.now();
   const progress = startProgress(context.io, context.quiet);
   let seen: GroupView | undefined;
+  let first: GroupView | 'unknown' | undefined;
   let heardAt = clock.now();
   // A status that is a minute old must not end the wait, so the first request asks for a fresh observation.
   let asked = wanted === 'destroyed' || wish.began !== undefined;
@@ -181,7 +182,8 @@ async function waitFor(context: Context, target: Target, wish: Wish): Promise<Co
       }
       if (look !== 'no answer' && look !== 'busy') {
         if (look !== 'unknown') look = { ...look, State: addressedState(context, look) };
-        const result = resultOf(look, wish, seen !== undefined, clock.now() - began);
+        first ??= look;
+        const result = resultOf(look, wish, first, clock.now() - began);
         if (result !== undefined) return result;
         seen = look === 'unknown' ? seen : look;
         if (seen !== undefined) progress.update(`${id}: ${stateText(seen)}${firstStep(seen)}`);
@@ -226,16 +228,18 @@ async function lookAt(
 function resultOf(
   look: GroupView | 'unknown',
   { id, wanted }: Wish,
-  wasThere: boolean,
+  first: GroupView | 'unknown',
   tookMs: number,
 ): CommandResult | undefined {
   if (look === 'unknown' && wanted === 'converged') throw new Failure('NotFound', `no group "${id}"`);
-  if (look === 'unknown' && !wasThere)
+  if (look === 'unknown' && first === 'unknown')
     return { text: `There is no group "${id}" any more, or never was`, json: { id, destroyed: true } };
   if (look === 'unknown' || (wanted === 'destroyed' && look.Watch === 'destroyed'))
     return { text: `Group ${id} is destroyed`, json: { id, destroyed: true } };
   if (wanted === 'destroyed') return undefined;
-  refuseHopeless(look);
+  // A wait that began before the revert belongs to the release that failed.
+  const isAcknowledged = [first, look].every((it) => it !== 'unknown' && it.Rollout?.Acknowledged);
+  refuseHopeless(look, isAcknowledged);
   const unproved = whyUnproved(look);
   if (unproved?.isFinal)
     throw withAdvice('UpdateFailed', unproved.message, 3, stateOf(look).Problems.flatMap(stepsOf));
@@ -255,8 +259,8 @@ function refuseSilence({ name }: Target, silentMs: number): void {
 }
 
 /** Ends the wait if the group cannot converge without an operator. */
-function refuseHopeless(group: GroupView): void {
-  const hopeless = whyCannotConverge(group);
+function refuseHopeless(group: GroupView, isAcknowledged: boolean): void {
+  const hopeless = whyCannotConverge(group, isAcknowledged);
   if (hopeless === undefined) return;
   const { name, message } = hopeless;
   if (name !== 'UpdateFailed') throw new Failure(name, message);

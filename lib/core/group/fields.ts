@@ -64,6 +64,7 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   lookedUp: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   lastDocument: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   restored: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
+  acknowledged: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   stackResources: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   stackUpdates: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   held: { writer: 'command', unwatch: 'kept', destroy: 'reset' },

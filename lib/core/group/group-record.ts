@@ -209,6 +209,8 @@ export interface GroupRecord extends UnwatchMemory {
   readonly applied?: AppliedDocument;
   /** The group was restored into an empty table, and no file has followed. Its first spec may hold operators' changes. */
   readonly restored?: true;
+  /** The number of the last rollout whose failed change a document has taken back. */
+  readonly acknowledged?: number;
   /** The newest upload and the Allocation that it declared. */
   readonly upload?: {
     readonly key: string;

@@ -16,7 +16,7 @@ import {
 import { repeats } from '../text/repeats.js';
 import { type RolloutProgress, unchangedProgress } from './rollout-progress.js';
 
-/** The part of a group's status that describes its rollout. It is empty after a success, and after a later commit. */
+/** The part of a group's status that describes its rollout. It is empty after a success, a later commit or an acknowledgement. */
 export const rolloutState = (
   group: GroupRecord,
   rollout: Rollout | undefined,
@@ -26,6 +26,7 @@ export const rolloutState = (
   if (rollout === undefined || (rollout.endedAt !== undefined && rollout.to !== group.revision)) return {};
   if (rollout.startedAt < (group.createdAgain?.at ?? 0)) return {};
   const { status, endedAt = now } = rollout;
+  if (status === 'rolled-back' && group.acknowledged === rollout.number) return {};
   if (status === 'rolled-back') return { rolledBack: { at: endedAt, details: failureDetails(rollout) } };
   if (!isRolling(rollout) && !isHeld(rollout)) return {};
   const found = isRolling(rollout) ? stuckProblem(rollout, progress) : heldProblem(rollout);

@@ -1,0 +1,31 @@
+import type { GroupChange } from '../../core/group/group-change.js';
+import type { CommittedRevision, GroupRecord } from '../../core/group/group-record.js';
+import { isFromDocument } from '../../core/revision/history.js';
+import { lastFile } from './last-applied.js';
+import type { Origin } from './origin.js';
+import type { Proposal } from './propose-commit.js';
+
+/** Ends the reports that a commit answers, even if it changes no spec. */
+export const acknowledgedBy = (proposal: Proposal): GroupChange => ({
+  ...(takesBackFailure(proposal) && { acknowledged: proposal.record?.rollout?.number }),
+});
+
+/**
+ * Whether a document changes from the config that failed to the one that an automatic rollback has restored. After a failed `Refresh`, restart or edit, the
+ * previous document has that config too, and a mere sync must not hide the failure.
+ */
+const takesBackFailure = ({ record, origin, parsed: { spec } }: Proposal): boolean => {
+  if (record?.rollout?.failedRevision === undefined || record.acknowledged === record.rollout.number)
+    return false;
+  if (origin.again || origin.edited || spec.configHash !== record.rollout.configHash) return false;
+  const previous = previousDocument(record, origin);
+  if (previous === undefined || previous.configHash === spec.configHash) return false;
+  const failed = record.history.find(({ number }) => number === record.rollout?.failedRevision);
+  return previous.configHash === (failed ?? previous).configHash;
+};
+
+/** A file follows its own last version, whatever others have committed since. */
+const previousDocument = (record: GroupRecord, { mark, upload }: Origin): CommittedRevision | undefined => {
+  const file = mark ? lastFile(record) : upload && record.upload?.document;
+  return record.history.find((it) => (file ? it.number === file.revision : isFromDocument(it)));
+};
