@@ -14,9 +14,11 @@ export const cloudWatchFunctionAlarms = (
       { client, pageSize: 100 },
       { StateValue: 'ALARM', ActionPrefix: topicArn },
     ))
-      for (const { AlarmDescription = '', StateUpdatedTimestamp } of page.MetricAlarms ?? []) {
+      for (const { AlarmDescription = '', StateValue, StateUpdatedTimestamp } of page.MetricAlarms ?? []) {
         const name = FUNCTIONS.find((it) => AlarmDescription.startsWith(functionAlarmText(stack, it)));
-        if (name !== undefined) raised.push({ name, since: StateUpdatedTimestamp?.getTime() });
+        // The emulator moto ignores the request's `StateValue` beside a prefix.
+        if (name !== undefined && StateValue === 'ALARM')
+          raised.push({ name, since: StateUpdatedTimestamp?.getTime() });
       }
     return raised;
   },
