@@ -1,4 +1,4 @@
-import { NewerSchemaError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
+import { HoldfastError, NewerSchemaError, ThrottledError, UnansweredError } from '../../core/base/errors.js';
 import { isThrottling } from '../is-throttling.js';
 import { isUnanswered } from '../lost-answer.js';
 
@@ -15,6 +15,16 @@ export function tableError(error: unknown): unknown {
   }
   return error;
 }
+
+/** DynamoDB's own message for a missing table does not name it. */
+export const missingTable = (error: unknown, table: string): HoldfastError | undefined =>
+  error instanceof Error && error.name === 'ResourceNotFoundException'
+    ? new HoldfastError(
+        'Internal',
+        `the DynamoDB table "${table}" does not exist or is not active, so no group is managed: follow "Restore the control plane" in docs/reference/runbooks.md`,
+        { cause: error },
+      )
+    : undefined;
 
 export const newerSchema = (what: string, version: unknown, known: number): NewerSchemaError =>
   new NewerSchemaError(

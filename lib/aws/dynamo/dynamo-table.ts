@@ -10,7 +10,7 @@ import {
 } from '@aws-sdk/lib-dynamodb';
 import { DamagedItemError, ThrottledError } from '../../core/base/errors.js';
 import { chunks } from '../../core/base/in-flight.js';
-import { newerSchema, tableError } from './dynamo-errors.js';
+import { missingTable, newerSchema, tableError } from './dynamo-errors.js';
 import type { Key } from './dynamo-keys.js';
 
 export type Item = Readonly<Record<string, unknown>>;
@@ -76,7 +76,7 @@ export function dynamoTable(
     try {
       return await call;
     } catch (error) {
-      throw tableError(error);
+      throw missingTable(error, table) ?? tableError(error);
     }
   };
 
@@ -130,7 +130,7 @@ export function dynamoTable(
             .map((item) => understood(item, what));
         }
       } catch (error) {
-        throw tableError(error);
+        throw missingTable(error, table) ?? tableError(error);
       }
     },
   };

@@ -35,6 +35,12 @@ describe('errors of the table', () => {
     });
   });
 
+  test('it names a missing table and the runbook', async () => {
+    dynamo.onAnyCommand().rejects(failing('ResourceNotFoundException'));
+    await expect(store.list()).rejects.toThrow(/table "table" does not exist.*Restore the control plane/);
+    await expect(store.read(GROUP)).rejects.toThrow(/Restore the control plane/);
+  });
+
   test('it rethrows unknown errors', async () => {
     dynamo.on(GetCommand).rejects(failing('ValidationException'));
     await expect(store.read(GROUP)).rejects.toMatchObject({ name: 'ValidationException' });
