@@ -53,6 +53,11 @@ scenario(
     for (const wrong of ['api wbe', 'api web 1', 'api 0'])
       expect((await holdfast(world, `group rollback ${wrong}`)).exitCode).not.toBe(0);
     expect(await revisions()).toEqual([2, 2, 2]);
+    for (const word of ['x', 'v@2'])
+      expect(await holdfast(world, `group rollback api ${word}`)).toMatchObject({
+        exitCode: 2,
+        err: expect.stringContaining('is not a revision or a group'),
+      });
     await holdfast(world, 'group rollback api web');
     expect(await revisions()).toEqual([3, 2, 3]);
   },

@@ -1,12 +1,13 @@
 import type { Committed } from '../../app/api-types.js';
 import { camelFields } from '../camel.js';
 import type { Command, CommandResult, Context, Given, Word } from '../command.js';
-import { usage } from '../failure.js';
-import { namedGroups, PATTERN_HELP } from '../named-groups.js';
+import { Failure, usage } from '../failure.js';
+import { isPattern, namedGroups, PATTERN_HELP } from '../named-groups.js';
 import { PRETEND, pretends } from '../options/pretend-option.js';
 import { plansResult } from '../render/plan.js';
 import { withWarnings } from '../render/with-warnings.js';
 import { sendConfirmed } from '../send-confirmed.js';
+import type { Target } from '../target/target.js';
 import { TIMEOUT, timeoutOf, waitForAll } from './group-wait.js';
 
 const ID: Word = { name: 'ID', help: 'the group' };
@@ -72,6 +73,7 @@ export const rollback: Command = {
     const target = await (pretends(given) ? context.target() : context.targetToChange());
     const ids = await namedGroups(target, revision ? [given.word(0)] : given.words);
     if (revision && ids.length > 1) throw usage('a revision belongs to one group: name only that group');
+    if (!revision) await refuseUnknownWord(target, given.words.slice(1));
     const planned: Committed[] = [];
     // A mistyped name, or a group that cannot roll back, must stop the command before its first change.
     if (pretends(given) || ids.length > 1)
@@ -93,6 +95,15 @@ export const rollback: Command = {
     }
     return plansResult(committed, 'committed', context);
   },
+};
+
+/** A later argument that names no group may be a mistyped revision, which is a usage error. */
+const refuseUnknownWord = async (target: Target, words: readonly string[]): Promise<void> => {
+  for (const ID of words.filter((word) => !isPattern(word)))
+    await target.call('Group.History', { ID }).catch((error: unknown) => {
+      if (!(error instanceof Failure) || !['NotFound', 'InvalidInput'].includes(error.code)) throw error;
+      throw usage(`"${ID}" is not a revision or a group; see holdfast group history and holdfast group ls`);
+    });
 };
 
 /** A later argument without a letter or a wildcard is a revision. */
