@@ -33,7 +33,13 @@ const propertiesOf = (group, items) => {
   return { ...stored(group), Instance, Flavor };
 };
 
-function* linesOf(group, isInForce) {
+/** The commit counts each stand-in and standby in the size. A group that follows a load scales in by itself. */
+const scaleOf = ({ id, watch }, { Allocation: { Size }, Scaling }) =>
+  Size === undefined || watch !== 'watched' || Scaling?.Track?.length || Scaling?.Rules?.length
+    ? undefined
+    : `holdfast group scale ${id} ${Size} --yes`;
+
+function* linesOf(group, properties, isInForce) {
   const { id, watch, aside = [], freeze, rollout } = group;
   if (freeze && isInForce(freeze)) yield `holdfast freeze ${id} ${options(freeze)}`;
   for (const entry of aside.filter(isInForce)) {
@@ -42,8 +48,11 @@ function* linesOf(group, isInForce) {
     else yield `holdfast group ${ASIDE_COMMANDS[entry.as]} ${id} ${entry.instance} ${options(entry)}`;
   }
   if (watch !== 'watched') yield `holdfast group unwatch ${id}`;
-  if ([...HELD, 'running', 'rolling-back'].includes(rollout?.status))
+  const isHalfDone = [...HELD, 'running', 'rolling-back'].includes(rollout?.status);
+  if (isHalfDone)
     yield `# ${id}: a rollout is half done (${rollout.status}); the file has the config of revision ${takesSteady(group) ? group.steady.number : group.revision}`;
+  const scale = scaleOf(group, properties);
+  if (scale) yield isHalfDone ? `# ${id}: after its restart, run ${scale}` : scale;
 }
 
 const restore = (scan, folder) => {
@@ -55,11 +64,15 @@ const restore = (scan, folder) => {
   const isInForce = ({ until, left }) => left || until === undefined || until > lastSweep;
   mkdirSync(folder);
   for (const group of items.values()) {
-    if (group.sk !== 'GROUP' || ['destroying', 'destroyed'].includes(group.watch)) continue;
+    if (group.sk !== 'GROUP') continue;
+    if (['destroying', 'destroyed'].includes(group.watch)) {
+      console.log(`# ${group.id} was destroyed: remove its file, or your pipeline creates it again`);
+      continue;
+    }
     try {
       const document = { ID: group.id, Properties: propertiesOf(group, items) };
       writeFileSync(join(folder, `${group.id}.json`), `${JSON.stringify(document, null, 2)}\n`);
-      for (const line of linesOf(group, isInForce)) console.log(line);
+      for (const line of linesOf(group, document.Properties, isInForce)) console.log(line);
     } catch (error) {
       console.error(`${group.pk} cannot be read (${error.message}): use your own file for this group`);
       process.exitCode = 1;

@@ -78,7 +78,7 @@ const operator = (world: World, folder: string, backup: readonly object[]) => {
         file,
         JSON.stringify({ Items: backup.map((it) => marshall(it, { removeUndefinedValues: true })) }),
       );
-    else {
+    else if (words[1] === 'create-table') {
       const table = Object.values(synthesized().template.Resources).find(
         ({ Type }) => Type === 'AWS::DynamoDB::Table',
       );
@@ -94,6 +94,29 @@ const operator = (world: World, folder: string, backup: readonly object[]) => {
 };
 
 describe('the runbook "Restore the control plane"', () => {
+  const own = testFolder();
+  scenario(
+    'returns a group with a stand-in to its size, and terminates the failed member',
+    async (world) => {
+      const targets = world.cloud.elb.createTargetGroup({ name: 'web', deregistrationDelaySeconds: 300 });
+      await world.commit(cattle('web', 3, { instance: { TargetGroupARNs: [targets] } }));
+      await world.advance(900);
+      const failed = world.members('web')[1]?.id ?? '';
+      world.cloud.elb.setTarget(targets, failed, 'HTTP 500');
+      await world.advance(240);
+      const others = world.members('web').flatMap(({ id }) => (id === failed ? [] : id));
+      expect(others).toHaveLength(3);
+      const follow = operator(world, own, await tableOf(world).items());
+      await world.loseTable();
+      await follow(STEPS[0]);
+      const printed = await follow(STEPS[1]);
+      await follow([...(STEPS[2] ?? []), ...commandLines(printed), 'holdfast thaw']);
+      await world.advance(1_500);
+      expect(world.members('web').map(({ id }) => id)).toEqual(others);
+    },
+    { alone: true },
+  );
+
   for (const source of ['a backup, signed again', 'files']) {
     const folder = testFolder();
     scenario(
@@ -132,6 +155,7 @@ describe('the runbook "Restore the control plane"', () => {
         } else {
           const printed = await follow(STEPS[1]);
           expect(printed).toContain('# half: a rollout is half done');
+          expect(printed).toContain('# gone was destroyed');
           commands = commandLines(printed);
           world.plane.redeploy(
             { HOLDFAST_SIGNERS: JSON.stringify({ threshold: 1, keys: [sshOwner(folder, 'key').line] }) },
@@ -150,7 +174,7 @@ describe('the runbook "Restore the control plane"', () => {
         await follow(
           STEPS[3]?.flatMap((line) =>
             line.includes('GROUP SIZE')
-              ? ['jobs 3', 'halted 2'].map((it) => line.replace('GROUP SIZE', it))
+              ? (source === 'files' ? ['jobs 3', 'halted 2'] : []).map((it) => line.replace('GROUP SIZE', it))
               : line,
           ),
         );

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { expect } from 'vitest';
 import { type Account, accountOn } from './support/account.js';
 import { describeOnMoto } from './support/describe-on-moto.js';
@@ -30,20 +30,29 @@ describeOnMoto('the template, in an account without the CDK', (step, server) => 
     const [table = ''] = JSON.parse(
       await account.aws('dynamodb', 'list-tables', '--output', 'json'),
     ).TableNames;
-    const scan = account.write(
-      'old.json',
-      await account.aws('dynamodb', 'scan', '--table-name', table, '--output', 'json'),
-    );
-    execFileSync(process.execPath, ['examples/restore/specs.mjs', scan, 'specs'], { cwd: account.checkout });
-    expect(await account.holdfast('Plain', 'group', 'commit', 'specs', '--pretend')).toContain('Noop');
-    await account.aws(
+    const backup = await account.aws(
       'dynamodb',
-      'create-table',
+      'create-backup',
       '--table-name',
-      'Empty',
-      '--cli-input-json',
-      'file://examples/restore/table.json',
+      table,
+      '--backup-name',
+      'last',
+      '--output',
+      'json',
     );
+    const values: Record<string, string> = {
+      TABLE: 'Empty',
+      ARN: JSON.parse(backup).BackupDetails.BackupArn,
+    };
+    const runbooks = readFileSync(new URL('../../docs/reference/runbooks.md', import.meta.url), 'utf8');
+    for (const [, line = '', file] of runbooks.matchAll(/^aws (dynamodb .*?)(?: > (.*))?$/gm)) {
+      const output = await account.aws(...line.split(' ').map((word) => values[word] ?? word));
+      if (file !== undefined)
+        execFileSync(process.execPath, ['examples/restore/specs.mjs', account.write(file, output), 'specs'], {
+          cwd: account.checkout,
+        });
+    }
+    expect(await account.holdfast('Plain', 'group', 'commit', 'specs', '--pretend')).toContain('Noop');
   });
 
   step('holds its name against another control plane', async () => {
