@@ -6,10 +6,11 @@ import type { Role } from 'aws-cdk-lib/aws-iam';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
 import { buildLambdas } from '../../bin/build/build.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
+import { Group } from '../../lib/infra/group.js';
 import { NodeRole } from '../../lib/infra/node-role.js';
 import { balancerIn } from './balancer.js';
 import { interruptionIn } from './interruption.js';
-import { CLUSTER, STACK, watchStackOf } from './names.js';
+import { CANCELLED, CLUSTER, STACK, watchStackOf } from './names.js';
 
 const app = new App();
 /** Not in `dist`, where another run or a build would take them away. */
@@ -27,9 +28,18 @@ if (typeof network === 'string') {
   nodeRoles.push(members.role);
   new CfnOutput(plane, 'MembersProfile', { value: members.instanceProfileArn });
 }
-new ControlPlane(plane, 'ControlPlane', {
+const controlPlane = new ControlPlane(plane, 'ControlPlane', {
   ...{ name: stackName, outputPrefix: '', bundles, removalPolicy, nodeRoles },
 });
+const cancelled: unknown = app.node.tryGetContext(CANCELLED);
+if (typeof cancelled === 'string')
+  new Group(plane, CANCELLED, {
+    controlPlane,
+    properties: JSON.parse(cancelled),
+    wait: true,
+    waitTimeout: Duration.minutes(10),
+    removalPolicy,
+  });
 
 const watch = new Stack(app, 'Watch', { stackName: watchStackOf(stackName) });
 const queue = new Queue(watch, 'Events', { retentionPeriod: Duration.hours(4) });

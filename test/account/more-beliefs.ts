@@ -11,6 +11,22 @@ import {
 /** What only `--full` can see, in the order of its life. */
 export const MORE_BELIEFS: readonly Belief[] = [
   {
+    name: 'ID of a cancelled Create',
+    says: 'CloudFormation deletes a custom resource whose creation it has cancelled under an invented physical ID',
+    source: 'README of aws-cdk-lib/custom-resources, "Important cases to handle"',
+    observed: 'DescribeStackEvents after CancelUpdateStack',
+    expected: { is: 'STACK-LOGICALID-SUFFIX' },
+    seen: ({ answers }) => answers.idAfterCancel,
+  },
+  {
+    name: 'cancelled Create',
+    says: 'that Delete has the properties of the Create, so the rollback terminates the instances of the group',
+    source: 'our own tests of the handler',
+    observed: 'DescribeInstances after the rollback',
+    expected: { is: 0 },
+    seen: ({ answers }) => answers.instancesAfterCancel,
+  },
+  {
     name: 'target group',
     says: 'an instance is healthy in a target group within six minutes after its group was committed',
     source:

@@ -14,3 +14,6 @@ export const documentOf = (stack: string): string => `${stack}-question`;
 export const TRY_TAG = 'holdfast-try';
 /** On its stacks: who made them, as `HOST/PID`. */
 export const RUN_TAG = 'holdfast-try-run';
+
+/** The group, and the construct, whose deployment `--full` cancels. */
+export const CANCELLED = 'cancelled';

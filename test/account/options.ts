@@ -31,7 +31,7 @@ AWS, and removes everything that it made.
 
   --yes-this-costs-money   do it; without, only say what would be done, where, and what it would cost
   --full                   also a target group, a Spot instance that EC2 takes back, an ensemble of etcd that is rolled and
-                           loses a member, and a pet with an encrypted volume;
+                           loses a member, a pet with an encrypted volume, and a cancelled deployment;
                            then the release before is deployed over this one, and this one again
   --clean                  only remove what an earlier run left
   --name WORD              a second run beside another one in the same account and region

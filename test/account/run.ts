@@ -3,6 +3,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Paint } from '../../lib/cli/render/paint.js';
 import { BELIEFS } from './beliefs.js';
+import { cancelCreate } from './cancelled-create.js';
 import { type Clients, errorText } from './clients.js';
 import { deployAllowed } from './deploy-allowed.js';
 import { deployApp, OWN_APP } from './deploy-app.js';
@@ -54,18 +55,14 @@ export async function runLife(run: Run): Promise<boolean> {
       ? { network: JSON.stringify(account.network) }
       : {};
     const asked = { clients, stack, folder, trail, say, signal };
+    let deployed = context;
     await step(asked, 'deploy', `stack ${stack} is deployed: some minutes`, () =>
       deployAllowed(
         trail,
-        (without) =>
-          deployApp({
-            app: OWN_APP,
-            stack,
-            tags,
-            folder,
-            signal,
-            context: { ...context, without: JSON.stringify(without) },
-          }),
+        (without) => {
+          deployed = { ...context, without: JSON.stringify(without) };
+          return deployApp({ app: OWN_APP, stack, tags, folder, signal, context: deployed });
+        },
         () => eventsOf(clients.cloudformation, watchStackOf(stack)),
       ),
     );
@@ -80,7 +77,10 @@ export async function runLife(run: Run): Promise<boolean> {
     await askDryRuns(life);
     await askLargeReads(life);
     await commitAfterIdle(life, options.idleMinutes);
-    if (options.full) await playMore(life);
+    if (options.full) {
+      await cancelCreate(life, deployed);
+      await playMore(life);
+    }
     await askStopProtection(life);
     await askFullDisk(life);
     await end(life);

@@ -231,6 +231,14 @@ class Api:
             }
         )
 
+    def cancel_update_stack(self):
+        """Only the creation of a custom resource is interrupted."""
+        stack = Asked(self).stack()
+        if stack.status != "UPDATE_IN_PROGRESS":
+            raise ValidationError(message="CancelUpdateStack cannot be called from current stack status")
+        stack.note("UPDATE_ROLLBACK_IN_PROGRESS", reason="User Initiated")
+        return EmptyResult()
+
     def delete_stack(self):
         try:
             stack = Asked(self).stack()

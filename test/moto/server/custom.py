@@ -1,7 +1,7 @@
 """Custom resources: a function is started and answers to a signed URL."""
 
 import json, time, uuid
-from makers import Failed, made, texts
+from makers import Cancelled, Failed, made, texts
 
 
 @made("Custom")
@@ -35,6 +35,8 @@ class Custom:
         seconds = float(wanted.get("ServiceTimeout", 3600))
         end = time.time() + seconds
         while time.time() < end:
+            if kind == "Create" and aws.stack.status == "UPDATE_ROLLBACK_IN_PROGRESS":
+                raise Cancelled("Resource creation cancelled")
             try:
                 answer = json.loads(aws.s3.get_object(Bucket=Custom.BUCKET, Key=request)["Body"].read())
                 break

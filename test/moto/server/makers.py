@@ -12,6 +12,10 @@ class Failed(Exception):
     """A resource could not be made, in the words that a stack's event shows."""
 
 
+class Cancelled(Failed):
+    """CloudFormation has stopped waiting for a resource's creation."""
+
+
 class Aws(dict):
     """Clients of one region, made when first asked for."""
 

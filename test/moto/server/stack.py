@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from moto.cloudformation.models import Stack as MotoStack
 from intrinsics import Template, references
-from makers import ACCOUNT, PARTITION, Aws, Call, Failed, maker_of, now
+from makers import ACCOUNT, PARTITION, Aws, Call, Cancelled, Failed, maker_of, now
 
 stacks = {}
 
@@ -118,6 +118,9 @@ class Stack:
         except Exception as error:
             if not isinstance(error, Failed):
                 traceback.print_exc()
+            if isinstance(error, Cancelled):
+                # README of aws-cdk-lib/custom-resources, "Important cases to handle": the Delete has an invented ID.
+                self.resources[name] = Resource(kind, call.name(255), {}, properties, policy, after)
             if old:
                 old.properties = properties  # so that the roll-back takes back what was begun
             self.note(f"{doing}_FAILED", name, kind, reason=f"{type(error).__name__}: {error}"[:1500])
