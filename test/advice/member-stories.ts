@@ -2,6 +2,7 @@ import type { MemberCause } from '../../lib/core/problem/cause.js';
 import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import { failZone, reclaimSpot } from '../support/shared-failures.js';
 import { CHURN_STORIES } from './churn-stories.js';
+import { FLAPPING_STORIES } from './flapping-stories.js';
 import { type Ec2Story, fault, ID, type Stories, start } from './story.js';
 
 const web = spreadCattle(ID, 3);
@@ -78,6 +79,7 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     steps: ['edit Spot.Fallback'],
   },
   ...CHURN_STORIES,
+  ...FLAPPING_STORIES,
   'retirement-scheduled': {
     group: spreadCattle(ID, 2),
     begin: (world, [id]) => {

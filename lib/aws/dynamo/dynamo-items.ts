@@ -103,6 +103,7 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   jobDoneAt: undefined,
   absentSince: undefined,
   goneAt: undefined,
+  failures: undefined,
   unanswered: undefined,
   initializing: undefined,
   unreached: undefined,

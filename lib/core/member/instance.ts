@@ -230,6 +230,7 @@ export interface InstanceRecord extends StandInMarks {
   readonly sickSince?: Instant;
   /** Holdfast's own drain or a full volume explains why the member is not healthy, so the breaker does not count it. */
   readonly excused?: true;
+  readonly failures?: FailureSeries;
   /** Set by the first healthy report. An instance that ends before that is a failed launch. */
   readonly everHealthy: boolean;
   /** The member's health has not been checked yet, or the last check got no answer. */
@@ -315,6 +316,14 @@ export interface InstanceRecord extends StandInMarks {
   readonly provisionedAt?: Instant;
   /** The first of the consecutive reads that missed a plugin's instance and were corroborated; see `corroboratedAbsences`. */
   readonly missedSince?: Instant;
+}
+
+/** The member's latest run of failures from which it has recovered. */
+export interface FailureSeries {
+  readonly count: number;
+  readonly downMs: number;
+  /** When the last one was added. */
+  readonly lastAt: Instant;
 }
 
 /** `queued`: the member has no data, and waits for another member's copy to end. */

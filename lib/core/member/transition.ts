@@ -3,6 +3,7 @@ import type { OldData } from '../cluster/old-data.js';
 import { type LaunchOrder, marksOf, type StartOrder } from '../order.js';
 import { copyAfter } from './copy.js';
 import { type DiskFault, isFullVolume } from './disk-fault.js';
+import { withFailure } from './failure-series.js';
 import { initializingAfter } from './initializing.js';
 import {
   type CopyState,
@@ -341,6 +342,8 @@ const answered = (record: InstanceRecord, report: HealthReport, draining: boolea
     healthSince: (isUnhealthyAgain && record.sickSince) || now,
     sickSince: record.health === 'unhealthy' && health === 'unknown' ? record.healthSince : undefined,
     everHealthy: record.everHealthy || health === 'healthy',
+    ...(health !== 'unknown' &&
+      !isUnhealthyAgain && { failures: withFailure(record, health === 'healthy', now) }),
   };
 };
 

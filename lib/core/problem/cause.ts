@@ -40,6 +40,8 @@ export type MemberCause =
   | 'failing-young'
   | 'terminated-young'
   | 'replaced-young'
+  | 'member-flapping'
+  | 'members-flapping'
   | 'repair-disabled'
   | 'health-unknown'
   | 'check-never-passed'
@@ -159,7 +161,7 @@ export interface Cause {
   readonly zone?: string;
   /** The key that the document must lose when it gets `Subnets`. */
   readonly subnetKey?: string;
-  /** With `health-unknown`: the step instead of terminating the member, if that would not work or not be safe. */
+  /** The step instead of terminating the member, if that would not work or not be safe. */
   readonly offers?: 'report' | 'call' | 'nothing';
   /** The node whose SSM agent fails its commands. */
   readonly agent?: string;

@@ -82,6 +82,7 @@ const PROBLEMS = {
   'no healthy target': { cause: 'no-healthy-target', alarm: CAN_CONVERGE, level: 'warning', afterMinutes: 3 },
   'zone failing': { cause: 'zone-failing', alarm: CAN_CONVERGE, level: 'warning' },
   churning: { cause: 'failing-young', alarm: 'GroupsDivergent', level: 'warning', event: 'group.churning' },
+  flapping: { cause: 'member-flapping', alarm: 'GroupsDivergent', level: 'warning' },
   throttled: {
     cause: 'throttled',
     alarm: CAN_CONVERGE,

@@ -18,6 +18,7 @@ import { zoneProblem } from '../zones/zone-problem.js';
 import { clusterIdLost, clusterStopped } from './cluster-problems.js';
 import { redundancyLost, volumeSuspect } from './data-problems.js';
 import { diskProblems } from './disk-problems.js';
+import { flapping } from './flapping.js';
 import { noVerdict } from './patience.js';
 import { scheduledProblems } from './scheduled-problems.js';
 import { healthUnknown } from './silent-problem.js';
@@ -146,6 +147,7 @@ const FINDERS: readonly Finder[] = [
   noVerdict,
   zoneProblem,
   churnProblem,
+  flapping,
   scheduledProblems,
   volumeChangeRefused,
   checkNeverPassed,

@@ -1,3 +1,4 @@
+import { SERIES_GAP_MINUTES } from '../../member/failure-series.js';
 import { GROUP_TAG, STACK_TAG } from '../../member/tags.js';
 import type { MemberCause } from '../../problem/cause.js';
 import { targetGroupName } from '../../text/target-group-name.js';
@@ -11,6 +12,7 @@ import {
   edit,
   events,
   type Incident,
+  inspect,
   losing,
   overrideBreaker,
   repairAgent,
@@ -28,6 +30,8 @@ const fixCommonCause = change(
 
 const waitForQuiet = ({ retryAt }: Incident) =>
   wait('the warning ends an hour after the last loss, or with a successful rollout', retryAt);
+
+const waitForStable = wait(`the warning ends after ${SERIES_GAP_MINUTES} minutes without a failure`);
 
 /** Only stop protection has a key in documents. */
 const protectionOf = ({ key }: Incident) => (key === undefined ? 'termination' : 'stop');
@@ -99,6 +103,19 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     waitForQuiet(it),
   ],
   'replaced-young': (it) => [events(it), describe(it), waitForQuiet(it)],
+  'member-flapping': (it) => [
+    inspect(`group events ${it.group} --instance ${it.instance}`, 'shows why it failed'),
+    it.offers === undefined
+      ? terminate(it, 'you cannot repair it in place')
+      : change('instance', `repair ${it.instance} in place, because its cluster cannot lose a member`),
+    waitForStable,
+  ],
+  'members-flapping': (it) => [
+    events(it),
+    it.key !== undefined && edit(it, it.key, 'raise the size if the members are overloaded'),
+    fixCommonCause,
+    waitForStable,
+  ],
   'repair-disabled': (it) => [unhealthy(it), terminate(it, 'you cannot repair it in place')],
   'health-unknown': (it) => [
     checkMembers(it),

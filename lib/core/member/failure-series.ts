@@ -1,0 +1,43 @@
+/** Failures that are each too short for a repair add up (docs/internals/protocol/health.md#flapping). */
+
+import type { Instant } from '../base/ids.js';
+import { type Now, reached } from '../base/plan-clock.js';
+import type { FailureSeries, InstanceRecord } from './instance.js';
+
+/** Longer than a spare stays, so that an overload which returns when the spares have gone is one series. */
+export const SERIES_GAP_MINUTES = 20;
+const LEAST_FAILURES = 3;
+const LEAST_DOWN_MS = 600_000;
+
+const seriesEndsAt = ({ lastAt }: FailureSeries): Instant => lastAt + SERIES_GAP_MINUTES * 60_000;
+
+/** The start of the member's current failure, if that counts. */
+const failedAt = (member: InstanceRecord): Instant | undefined => {
+  if (!member.everHealthy || member.excused || member.standby) return undefined;
+  return member.health === 'unhealthy' ? member.healthSince : member.sickSince;
+};
+
+/** Adds the current failure to the series, without its time of silence. It is counted once, when the member recovers. */
+export const withFailure = (
+  member: InstanceRecord,
+  recovers: boolean,
+  now: Instant,
+): FailureSeries | undefined => {
+  const { failures, health, healthSince } = member;
+  const since = failedAt(member);
+  if (since === undefined) return failures;
+  const { count, downMs } = failures && since < seriesEndsAt(failures) ? failures : { count: 0, downMs: 0 };
+  const until = health === 'unhealthy' ? now : healthSince;
+  return { count: count + Number(recovers), downMs: downMs + Math.max(0, until - since), lastAt: now };
+};
+
+/** The member's series is long enough to report, and has not ended. */
+export const isFlapping = (member: InstanceRecord, timeoutMs: number, now: Now): boolean => {
+  const { failures } = member;
+  return (
+    failures !== undefined &&
+    failures.count >= LEAST_FAILURES &&
+    failures.downMs > Math.max(LEAST_DOWN_MS, timeoutMs) &&
+    !reached(failedAt(member) ?? now, seriesEndsAt(failures))
+  );
+};
