@@ -55,6 +55,26 @@ export const DATA_STORIES: Stories<DataCause> = {
       steps: ['edit Instance.Properties.Volumes.data.Ebs.VolumeSize'],
     },
   ],
+  'repair-pending': {
+    group: pets(ID, ['a']),
+    begin: (world, [member]) => {
+      world.others.impair(member);
+      world.clock.at(world.now() + 15 * 60_000, () => world.others.heal(member));
+      return { afterwards: `group standby ${ID} ${member} --end` };
+    },
+    isNotice: true,
+    steps: [`group standby ${ID} --reason repair`],
+  },
+  'pet-replaced': {
+    group: pets(ID, ['a']),
+    begin: (world, [member]) => {
+      world.others.shutDown(member);
+      return {};
+    },
+    shows: /terminated i-\w+ \(a\) at .* its successor lacks its data/,
+    isNotice: true,
+    steps: ['account data', 'wait'],
+  },
   'one-copy': {
     group,
     begin: (world) => {

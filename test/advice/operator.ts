@@ -36,6 +36,8 @@ export interface Remedies {
   readonly account?: Readonly<Record<string, () => unknown>>;
   /** Ends a passing fault, while the operator waits. */
   readonly passes?: () => unknown;
+  /** The command by which the operator ends a hold that a step has set. */
+  readonly afterwards?: string;
   /** Whether a step may lose data now; never, by default. */
   readonly mayLoseData?: () => boolean;
 }
@@ -180,6 +182,10 @@ const take = async (
           ),
   });
   expect(exitCode, `${command}: ${err}`).toBe(0);
+  if (kind === 'command' && remedies.afterwards !== undefined) {
+    await plane.clock.advance(EFFECT_MS);
+    expect((await holdfast(plane, remedies.afterwards)).exitCode).toBe(0);
+  }
   return kind === 'inspect' ? 0 : EFFECT_MS;
 };
 

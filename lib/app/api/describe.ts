@@ -1,15 +1,15 @@
 import type { Instant } from '../../core/base/ids.js';
 import { endingText } from '../../core/cluster/certificate.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
+import { awaitsRepair } from '../../core/member/awaits-repair.js';
 import type { Classified } from '../../core/member/classify.js';
 import { classify } from '../../core/member/classify.js';
 import { countMembers } from '../../core/member/count-members.js';
 import { endHookEnd, type HookName, isWaiting, serviceHookState } from '../../core/member/hooks.js';
 import type { HookWait } from '../../core/member/instance.js';
-import { type InstanceRecord, isLive, isOff, providerOf, stopCause } from '../../core/member/instance.js';
+import { type InstanceRecord, isLive, providerOf } from '../../core/member/instance.js';
 import { memberStatus } from '../../core/member/member-status.js';
 import { asideText, type SetAside } from '../../core/member/set-aside.js';
-import { awaitsLargerVolume } from '../../core/member/standing.js';
 import { type DestroyOrder, type Order, terminatesInstance } from '../../core/order.js';
 import { breakerLimit } from '../../core/plan/breaker.js';
 import { untriedImages } from '../../core/plan/launch/untried-images.js';
@@ -116,7 +116,7 @@ export const describe = async (
     Instances: entries.map((entry) => ({
       ...instanceView(record, entry),
       ...waitsFor(revision, record, entry, now),
-      ...(isRepaired(revision, entry) ? { ReplacedAt: iso(entry.graceEndsAt) } : {}),
+      ...(awaitsRepair(revision, entry) ? { ReplacedAt: iso(entry.graceEndsAt) } : {}),
     })),
     Foreign: record.foreign,
     ...freezeView(record, now),
@@ -163,13 +163,6 @@ const wakeAndRead = async (runtime: Runtime, id: string): Promise<GroupRecord> =
   await wakeGroup(runtime, record.id);
   return knownGroup(runtime, id);
 };
-
-/** A member that a user has stopped is set aside after its grace, unless it belongs to a quorum. */
-const isRepaired = ({ spec, quorum }: Revision, { bucket, member }: Classified): boolean =>
-  bucket === 'unhealthy' &&
-  spec.repair.enabled &&
-  !awaitsLargerVolume(member) &&
-  (quorum !== undefined || !isOff(member.state) || stopCause(member) !== 'user');
 
 const blockedView = (order: Order): { readonly Blocked?: string } => {
   const why = order.kind === 'launch' ? order.heldBy : order.kind === 'destroy' ? order.blocked : undefined;

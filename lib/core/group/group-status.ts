@@ -1,4 +1,4 @@
-import type { Instant, SpecHash, VolumeId } from '../base/ids.js';
+import type { InstanceId, Instant, SpecHash, VolumeId } from '../base/ids.js';
 import type { EndingCertificate } from '../cluster/certificate.js';
 import type { CurrentMembers } from '../cluster/current-members.js';
 import type { ClusterIdentity } from '../cluster/identity.js';
@@ -54,6 +54,13 @@ export interface ChurnMemory {
 
 /** The pets and quorum members that each hold keeps from termination, in words. */
 export type KeptByHolds = Readonly<Partial<Record<'freeze' | 'breaker' | 'pause', string>>>;
+
+/** A pet without `Volumes` that repair has terminated. `at` is absent while its order is open. */
+export interface RepairedPet {
+  readonly id: InstanceId;
+  readonly name: string;
+  readonly at?: Instant;
+}
 
 /** The counts for `group ls` and the fleet's metrics. */
 interface StatusCounts {
@@ -116,6 +123,10 @@ export interface StatusReport {
   /** The actions that a freeze holds back. */
   readonly held?: { readonly why: string };
   readonly kept?: KeptByHolds;
+  /** Newest first. */
+  readonly repairedPets?: readonly RepairedPet[];
+  /** The parameter path of the members' cluster. Only advice needs it, so a converged group has none. */
+  readonly clusterPath?: string;
   /** An unhealthy member is being drained or terminated. The counts have it as `leaving`. */
   readonly removesFailed?: true;
   /** Members are moving out of an evacuated zone. */

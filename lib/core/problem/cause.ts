@@ -92,7 +92,13 @@ export type ClusterCause =
 
 export type LeaderCause = 'no-leader' | 'two-leaders' | 'copying' | 'copy-slow' | 'no-healthy-target';
 
-export type DataCause = 'stale-data' | 'only-old-data' | 'bad-data' | 'one-copy';
+export type DataCause =
+  | 'stale-data'
+  | 'only-old-data'
+  | 'bad-data'
+  | 'one-copy'
+  | 'repair-pending'
+  | 'pet-replaced';
 
 export type GroupCause =
   | 'frozen'

@@ -30,6 +30,7 @@ export type ProblemAlarm =
 
 const INTENDED = { none: 'a user has asked for it' };
 const CAN_CONVERGE = { none: 'the group can converge, and its divergence raises the alarm if it does not' };
+const MAY_HAVE_NO_DATA = { none: 'many such members have no data of their own' };
 const NO_ACTION = { none: 'it needs no action yet' };
 
 interface Rules {
@@ -131,6 +132,8 @@ const PROBLEMS = {
   'check never passed': { cause: 'check-never-passed', alarm: CAN_CONVERGE, level: 'warning' },
   'instance stopped': { cause: 'instance-stopped', alarm: INTENDED, level: 'warning' },
   'instance retained': { cause: 'instance-retained', alarm: INTENDED, level: 'warning' },
+  'repair pending': { cause: 'repair-pending', alarm: MAY_HAVE_NO_DATA, level: 'notice' },
+  'pet replaced': { cause: 'pet-replaced', alarm: MAY_HAVE_NO_DATA, level: 'notice' },
   'disk nearly full': {
     cause: 'disk-nearly-full',
     alarm: NO_ACTION,

@@ -7,6 +7,7 @@ import type { SweepFailure } from '../group/sweep-failure.js';
 import { type MemberCounts, NO_MEMBERS } from '../member/member-counts.js';
 import type { Cause } from '../problem/cause.js';
 import { isWarning, PROBLEM_NAMES, type Problem, type ProblemName, worstFirst } from '../problem/problem.js';
+import { petsReplaced } from './costly-repairs.js';
 import { withDiagnosis } from './with-diagnosis.js';
 
 /**
@@ -200,6 +201,7 @@ export const noticesOf = (facts: StateFacts, now: Instant): readonly Problem[] =
   const isOverridden = facts.breaker.openSince !== undefined && now < retryAt;
   return [
     ...(isFresh ? notices : []),
+    ...petsReplaced(facts.status, now),
     ...problem(
       'breaker overridden',
       isOverridden && `many instances failed at once, and the breaker is overridden until ${iso(retryAt)}`,

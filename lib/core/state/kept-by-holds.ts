@@ -2,15 +2,15 @@ import type { Instant } from '../base/ids.js';
 import { freezeInForce } from '../group/freeze.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { KeptByHolds, StatusReport } from '../group/group-status.js';
+import { awaitsRepair } from '../member/awaits-repair.js';
 import { classify } from '../member/classify.js';
-import { type InstanceRecord, stopCause } from '../member/instance.js';
-import { awaitsLargerVolume } from '../member/standing.js';
+import type { InstanceRecord } from '../member/instance.js';
 import type { Plan } from '../plan.js';
 import { isHeld } from '../rollout.js';
 import type { Revision } from '../spec/group-spec.js';
 import { firstOf } from '../text/first-of.js';
-import { clipped } from '../text/issue-path.js';
 import type { WaitReason } from '../wait.js';
+import { memberName } from './member-name.js';
 
 interface Facts {
   readonly group: GroupRecord;
@@ -19,7 +19,6 @@ interface Facts {
 }
 
 const MOST_NAMED = 7;
-const LONGEST_NAME = 40;
 /** These waits outlast a thaw. Any other can end once the group acts again. */
 const OUTLAST_THAW: readonly WaitReason[] = ['breaker', 'protection', 'repair-off', 'volume-full', 'tags'];
 
@@ -29,7 +28,7 @@ export const keptByHolds = (
   { waits, breaker, rollout }: Plan,
   now: Instant,
 ): Pick<StatusReport, 'kept'> => {
-  const { spec, quorum } = revision;
+  const { quorum } = revision;
   const isFrozen = freezeInForce(group, now) !== undefined;
   const isOpen = breaker.openSince !== undefined && now >= (group.breakerOverrideUntil ?? 0);
   const isPaused = isHeld(rollout);
@@ -38,10 +37,7 @@ export const keptByHolds = (
   const entries = classify(withData, group, revision, now);
   // A member within its grace has no wait yet, but is terminated before an override ends.
   const failing = entries
-    .filter(({ bucket, pastGrace }) => spec.repair.enabled && bucket === 'unhealthy' && !pastGrace)
-    .filter(
-      ({ member }) => !awaitsLargerVolume(member) && (quorum !== undefined || stopCause(member) !== 'user'),
-    )
+    .filter((entry) => awaitsRepair(revision, entry) && !entry.pastGrace)
     .map(({ member }) => member.id);
   const removals = waits.filter(({ work }) => work.kind === 'terminate' || work.kind === 'replace');
   const names = (ends: (reason: WaitReason) => boolean, more: readonly string[]): string => {
@@ -50,7 +46,7 @@ export const keptByHolds = (
       ...removals.flatMap(({ reason, work }) => (ends(reason) && work.instances) || []),
     ]);
     return firstOf(
-      entries.flatMap(({ member }) => (ids.has(member.id) ? nameOf(member) : [])),
+      entries.flatMap(({ member }) => (ids.has(member.id) ? memberName(member) : [])),
       MOST_NAMED,
     );
   };
@@ -64,6 +60,3 @@ export const keptByHolds = (
   const kept = Object.entries(all).filter(([, members]) => members);
   return kept.length === 0 ? {} : { kept: Object.fromEntries(kept) };
 };
-
-const nameOf = ({ id, logicalId }: InstanceRecord): string =>
-  logicalId === undefined ? id : `${id} (${clipped(logicalId, LONGEST_NAME)})`;

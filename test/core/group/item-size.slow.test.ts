@@ -16,6 +16,7 @@ import { HISTORY_KEPT } from '../../../lib/core/revision/history.js';
 import { STACK_RESOURCES_KEPT } from '../../../lib/core/revision/stack-resources.js';
 import { STACK_UPDATES_KEPT } from '../../../lib/core/revision/stack-updates.js';
 import { MAX_UNDRAINED } from '../../../lib/core/rollout/rollout-failures.js';
+import { MAX_REPAIRED_PETS } from '../../../lib/core/state/costly-repairs.js';
 import { MAX_NAMED, MAX_STORED_WAITS } from '../../../lib/core/state/stored-waits.js';
 import { MAX_TAG_SETS } from '../../../lib/core/tags/tagging.js';
 import { itemSize } from '../../../lib/local/dynamodb/capacity.js';
@@ -109,6 +110,8 @@ const lists = (claims: Claims, terminations: number) => {
         })),
         // A name is in only one of the three lists.
         notices: [],
+        repairedPets: many(MAX_REPAIRED_PETS, (n) => ({ id: instance(n), name: 'n'.repeat(64), at })),
+        clusterPath: 'p'.repeat(200),
         pending: [
           {
             name: 'action refused',

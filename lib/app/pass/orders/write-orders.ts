@@ -18,6 +18,7 @@ import type { Action, Plan } from '../../../core/plan.js';
 import { isHeld } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { architectureOf } from '../../../core/spec/instance-types.js';
+import { withRepairedPets } from '../../../core/state/costly-repairs.js';
 import type { VolumeOrder } from '../../../core/volumes/volume.js';
 import { completePins } from '../../plugin-pins.js';
 import { publishEvents } from '../../publish-events.js';
@@ -89,6 +90,7 @@ export const writeOrders = async (
       ...launchEvidenceOf(state, plan),
       ...shrinkingOf(state, plan),
       ...creditChange(state),
+      ...withRepairedPets(state, ended, state.runtime.clock.now()),
       ...(plan.spotFull === undefined ? {} : { spotFull: plan.spotFull }),
       // A group may grow while its rollout is held. When the rollout resumes, its budget is based on the full size.
       ...(isHeld(plan.rollout) ? { basis: undefined } : {}),

@@ -19,6 +19,7 @@ import {
 } from '../../../core/scaling/load-problems.js';
 import { rulesWithoutData } from '../../../core/scaling/rule-states.js';
 import { majorityInOneZone } from '../../../core/state/cluster-problems.js';
+import { repairedPetsAfter, repairPending } from '../../../core/state/costly-repairs.js';
 import { sharedFailure } from '../../../core/state/shared-failure.js';
 import { logUnread } from '../../load/read-load.js';
 import { readPoints } from '../../load/read-metrics.js';
@@ -31,6 +32,7 @@ import { unlessCallFails } from '../unless-call-fails.js';
 import { diagnose, diagnoseRollout, statusCauses } from './diagnose.js';
 import { failedImage } from './failed-image.js';
 import { fileDrift } from './file-drift.js';
+import { flavorFacts } from './flavor-facts.js';
 import { leaderProblems } from './leader-problems.js';
 
 /** The minutes in which a metric with a period of an hour has three points. */
@@ -60,6 +62,7 @@ export const reportProblems = async (
       ...(await loadProblems(state, status, now)),
       ...(await leaderProblems(state, now)),
       tagsProblem(state, now),
+      repairPending(state, now),
       await fileDrift(state),
       status.converged ? majorityInOneZone(state, now) : undefined,
     );
@@ -75,6 +78,8 @@ export const reportProblems = async (
       ...withOpenErrors(state, status),
       ...(await statusCauses(state, status, now)),
       ...(await unlessCallFails(state, diagnoseRollout(state, status, diagnosed, now))),
+      ...repairedPetsAfter(state, now),
+      ...(isAtWork && flavorFacts(state.runtime, state.revision)),
       ...(image && { failedImage: image }),
       ...(shared && { sharedFailure: shared }),
       ...(now < overriddenUntil && { overriddenUntil }),

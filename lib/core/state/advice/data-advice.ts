@@ -5,6 +5,7 @@ import {
   checkMembers,
   ec2,
   edit,
+  events,
   type Incident,
   losing,
   run,
@@ -90,6 +91,29 @@ export const DATA_ADVICE: Advice<DataCause> = {
             `repair the data on ${it.resource}, or restore it (docs/tasks/volumes.md#backup-and-restore)`,
           ),
         ]),
+  ],
+  // `group protect` stops no repair, and a cluster refuses standby.
+  'repair-pending': (it) => [
+    it.instance === undefined || it.clusterPath !== undefined
+      ? run(`freeze ${it.group} --reason repair`, 'keeps all members until you thaw the group')
+      : run(
+          `group standby ${it.group} ${it.instance} --reason repair`,
+          'keeps it for 24 hours, out of service; --end returns it earlier',
+        ),
+    it.instances !== undefined &&
+      change(
+        'instance',
+        `or start ${it.instances} again in time`,
+        ec2(it, `start-instances --instance-ids ${it.instances}`),
+      ),
+  ],
+  'pet-replaced': (it) => [
+    events(it),
+    change(
+      'data',
+      'restore any data from your backup; Volumes would keep it next time (docs/tasks/volumes.md)',
+    ),
+    wait('this notice ends after a day', it.retryAt),
   ],
   'one-copy': (it) => [
     checkMembers(it),

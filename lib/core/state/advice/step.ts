@@ -1,5 +1,5 @@
 import type { Instant } from '../../base/ids.js';
-import type { KeptByHolds } from '../../group/group-status.js';
+import type { KeptByHolds, StatusReport } from '../../group/group-status.js';
 import type { Cause } from '../../problem/cause.js';
 import type { Problem } from '../../problem/problem.js';
 
@@ -18,7 +18,10 @@ export interface Step {
 }
 
 /** The facts that advice is computed from. */
-export interface Incident extends Cause, Pick<Problem, 'instance' | 'canRollBack'> {
+export interface Incident
+  extends Cause,
+    Pick<Problem, 'instance' | 'canRollBack'>,
+    Pick<StatusReport, 'clusterPath'> {
   readonly group: string;
   /** The group's instance plugin; absent for EC2. */
   readonly plugin?: string;
@@ -31,7 +34,10 @@ export interface Incident extends Cause, Pick<Problem, 'instance' | 'canRollBack
 }
 
 /** The facts of an incident that are the same for all problems of a group. */
-export type Surroundings = Pick<Incident, 'group' | 'plugin' | 'now' | 'needsSignatures' | 'kept'>;
+export type Surroundings = Pick<
+  Incident,
+  'group' | 'plugin' | 'now' | 'needsSignatures' | 'kept' | 'clusterPath'
+>;
 
 /** The steps for each cause, safest first. A step that does not apply is `undefined` or `false`. */
 export type Advice<Kind extends string> = Readonly<

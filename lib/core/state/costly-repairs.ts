@@ -1,0 +1,125 @@
+/** The notices before and after a repair that costs data. No plan depends on them. */
+
+import type { InstanceId, Instant } from '../base/ids.js';
+import type { ClusterView } from '../cluster/cluster.js';
+import type { GroupRecord } from '../group/group-record.js';
+import type { RepairedPet, StatusReport } from '../group/group-status.js';
+import { awaitsRepair } from '../member/awaits-repair.js';
+import { type Classified, classify } from '../member/classify.js';
+import { type InstanceRecord, isOff, isPresent } from '../member/instance.js';
+import { terminatingInstances } from '../order.js';
+import type { Problem } from '../problem/problem.js';
+import type { Revision } from '../spec/group-spec.js';
+import { firstOf } from '../text/first-of.js';
+import { memberName } from './member-name.js';
+
+interface Facts {
+  readonly group: GroupRecord;
+  readonly revision: Revision;
+  readonly records: readonly InstanceRecord[];
+  readonly cluster: ClusterView | undefined;
+}
+
+export const MAX_REPAIRED_PETS = 5;
+const SHOWN_MS = 24 * 3_600_000;
+const MOST_NAMED = 5;
+
+const iso = (at: Instant): string => new Date(at).toISOString();
+
+/** A quorum has copies of a running member's data. A stopped member may be in a user's hands. */
+const costsData = ({ quorum, volumes }: Revision, { member, outdated, finished }: Classified): boolean =>
+  quorum === undefined
+    ? !finished && (volumes === undefined || (outdated && member.disks === undefined))
+    : isOff(member.state);
+
+const awaitingRepair = ({ group, revision, records }: Facts, now: Instant): readonly Classified[] => {
+  if (
+    group.watch !== 'watched' ||
+    (revision.quorum === undefined && revision.spec.allocation.kind === 'size')
+  )
+    return [];
+  const failed = records.filter(
+    ({ id, health, everHealthy, untagged }) =>
+      health === 'unhealthy' &&
+      everHealthy &&
+      !untagged &&
+      !group.destroying.some(({ instance }) => instance === id),
+  );
+  return classify(failed, group, revision, now).filter(
+    (entry) => awaitsRepair(revision, entry) && entry.standby === undefined && costsData(revision, entry),
+  );
+};
+
+/** No repair is announced during a freeze without an end, or while the cluster has no member list. */
+export const repairPending = (facts: Facts, now: Instant): Problem | undefined => {
+  const { group, revision, cluster } = facts;
+  const thawsAt = Math.max(
+    ...[group.freeze, group.fleetFreeze].map((it) => (it ? (it.until ?? Number.POSITIVE_INFINITY) : 0)),
+  );
+  if (!Number.isFinite(thawsAt) || (revision.quorum !== undefined && cluster?.kind !== 'read'))
+    return undefined;
+  const entries = awaitingRepair(facts, now).toSorted((a, b) => a.graceEndsAt - b.graceEndsAt);
+  const [first, second] = entries;
+  if (first === undefined) return undefined;
+  const dueAt = ({ graceEndsAt }: Classified) => Math.max(graceEndsAt, thawsAt);
+  const isHeld = group.breaker.openSince !== undefined && now >= (group.breakerOverrideUntil ?? 0);
+  const times = entries.map(
+    (it) => `${memberName(it.member)} ${now < dueAt(it) ? `at ${iso(dueAt(it))}` : 'as soon as it can'}`,
+  );
+  const stopped = entries
+    .flatMap(({ member }) => (isOff(member.state) ? member.id : []))
+    .slice(0, MOST_NAMED);
+  return {
+    name: 'repair pending',
+    why: `repair terminates ${firstOf(times, MOST_NAMED)}${isHeld ? ', but not while the breaker is open' : ''}; unless ${second ? 'they recover, their' : 'it recovers, its'} data outside Volumes is lost`,
+    ...(second === undefined && { instance: first.member.id }),
+    cause: { kind: 'repair-pending', ...(stopped.length > 0 && { instances: stopped.join(' ') }) },
+  };
+};
+
+/** The status to store with these new terminations, so that no crash loses the notice. */
+export const withRepairedPets = (
+  facts: Facts,
+  ended: ReadonlySet<InstanceId>,
+  now: Instant,
+): Partial<Pick<GroupRecord, 'status'>> => {
+  if (ended.size === 0 || facts.revision.quorum !== undefined) return {};
+  const added = awaitingRepair(facts, now)
+    .filter(({ member, pastGrace }) => pastGrace && ended.has(member.id))
+    .map(({ member }): RepairedPet => ({ id: member.id, name: memberName(member) }));
+  if (added.length === 0) return {};
+  const { status } = facts.group;
+  const earlier = (status.repairedPets ?? []).filter(({ id }) => !ended.has(id));
+  return { status: { ...status, repairedPets: [...added, ...earlier].slice(0, MAX_REPAIRED_PETS) } };
+};
+
+/** Dates the terminations that have happened. Cancelled and old ones are dropped. */
+export const repairedPetsAfter = (
+  { group, records }: Facts,
+  now: Instant,
+): Pick<StatusReport, 'repairedPets'> => {
+  const repairedPets = (group.status.repairedPets ?? []).flatMap((pet) => {
+    if (pet.at !== undefined) return now < pet.at + SHOWN_MS ? pet : [];
+    if (!records.some((it) => it.id === pet.id && isPresent(it))) return { ...pet, at: now };
+    return terminatingInstances(group.orders).has(pet.id) ? pet : [];
+  });
+  return repairedPets.length === 0 || group.watch !== 'watched' ? {} : { repairedPets };
+};
+
+/** Time alone ends this notice, so it needs no pass. */
+export const petsReplaced = ({ repairedPets = [] }: StatusReport, now: Instant): readonly Problem[] => {
+  const shown = repairedPets.filter(({ at = now }) => now < at + SHOWN_MS);
+  const [last, other] = shown;
+  if (last === undefined) return [];
+  const texts = shown.map(({ name, at }) =>
+    at === undefined ? `is terminating ${name}` : `terminated ${name} at ${iso(at)}`,
+  );
+  const more = shown.length === MAX_REPAIRED_PETS ? ' (the events have any earlier ones)' : '';
+  return [
+    {
+      name: 'pet replaced',
+      why: `repair ${texts.join(', ')}${more}; without Volumes, ${other ? 'their successors lack their' : 'its successor lacks its'} data`,
+      cause: { kind: 'pet-replaced', ...(last.at !== undefined && { retryAt: last.at + SHOWN_MS }) },
+    },
+  ];
+};
