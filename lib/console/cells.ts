@@ -60,6 +60,7 @@ const cellOf = (view: GroupView, instance: InstanceView, cluster?: ClusterReport
       ...(member === undefined ? {} : { role: member.Role }),
       ...(instance.Leader || member?.Leader ? { leader: true } : {}),
       ...(instance.Aside === undefined ? {} : { aside: instance.Aside.map(asideOf) }),
+      ...(instance.StandIn && { standIn: instance.StandIn }),
       ...(instance.Retained ? { retained: true } : {}),
       ...(instance.ReplacedAt === undefined ? {} : { replacedAt: instantOf(instance.ReplacedAt) }),
       ...(instance.WaitsFor === undefined

@@ -57,9 +57,11 @@ export const groupLister = (
         Stack: label,
       })),
     );
+    const lines = all.flatMap(qualified);
+    const byId = new Map(lines.map((line) => [line.ID, line]));
     return {
-      lines: all.flatMap(qualified),
-      attention: foldAttention(items.sort(byUrgency)).map(viewAttention),
+      lines,
+      attention: foldAttention(items.sort(byUrgency)).map((entry) => viewAttention(entry, byId)),
       silent: new Set(silent.map(({ ID }) => ID)),
       ...(failures.length === 0 ? {} : { trouble: failures.map(({ message }) => message).join('; ') }),
     };

@@ -69,6 +69,8 @@ export interface Problem {
   /** A group can converge in spite of a `warning`. A `notice` needs no person. */
   readonly level: 'blocked' | 'warning' | 'notice';
   readonly name: string;
+  /** How many members of the affected groups serve, in words. */
+  readonly serving?: string;
   readonly cause: string;
   readonly since?: number;
   /** The names of the other problems that this one explains. */
@@ -227,6 +229,7 @@ export interface Cell {
   readonly retained?: true;
   /** When an unhealthy instance is replaced, unless it recovers. */
   readonly replacedAt?: number;
+  readonly standIn?: 'stand-in' | 'spare';
   /** The hook that it waits for, and until when at the latest. */
   readonly waitsFor?: { readonly hook: string; readonly until: number };
 }

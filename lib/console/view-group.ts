@@ -7,8 +7,9 @@ import type {
 import { problemItems } from '../app/views/attention.js';
 import type { ClusterReport } from '../app/views/cluster-report.js';
 import { foldAttention } from '../app/views/fold-attention.js';
-import { linesOf, stateOf } from '../app/views/state-views.js';
-import { shownWaits } from '../app/views/wait-views.js';
+import { servingText } from '../app/views/serving.js';
+import { stateOf } from '../app/views/state-views.js';
+import { withoutRepeats } from '../app/views/without-repeats.js';
 import type { ProblemName } from '../core/problem/problem.js';
 import type { StatusLine } from '../core/state/status-line.js';
 import { repeats } from '../core/text/repeats.js';
@@ -75,7 +76,9 @@ export const viewGroup = (
   const cells = cellsOf(view, cluster?.report);
   const revisionViews = viewRevisions(revisions, changes);
   const { Freeze, DivergentSince, Rollout, Scaling } = view;
-  const problems = foldAttention(problemItems(view)).map(viewProblem);
+  const problems = foldAttention(problemItems(view)).map((entry, index) =>
+    viewProblem(entry, index === 0 ? servingText([view]) : undefined),
+  );
   const ofRollout = Rollout && problems.find(({ name }) => ROLLOUT_PROBLEMS.some((it) => it === name));
   return {
     ...viewLine(view),
@@ -88,7 +91,7 @@ export const viewGroup = (
     flavor: view.Flavor,
     counts: countsOf(cells),
     cells,
-    reasons: linesOf(view).flatMap((line) => (isShownElsewhere(line, view) ? [] : line.text)),
+    reasons: withoutRepeats(view).lines.flatMap((line) => (isShownElsewhere(line, view) ? [] : line.text)),
     waits: viewWaits(view),
     ...viewFailedMessage(view, revisions),
     ...(DivergentSince === undefined ? {} : { divergentSince: instantOf(DivergentSince) }),
@@ -121,7 +124,7 @@ export const viewGroup = (
 };
 
 export const viewWaits = (view: GroupView): GroupDetail['waits'] =>
-  shownWaits(view.Waits, view.Converged).map(({ What, Why, Until }) => ({
+  withoutRepeats(view).waits.map(({ What, Why, Until }) => ({
     what: What,
     why: Why,
     ...(Until === undefined || Why.includes(Until) ? {} : { until: instantOf(Until) }),

@@ -1,6 +1,7 @@
 import type { GroupLine, GroupView } from '../app/api-types.js';
 import type { AttentionEntry } from '../app/views/fold-attention.js';
 import { stepsOf } from '../app/views/problem-views.js';
+import { servingText } from '../app/views/serving.js';
 import { countsOf, stateOf } from '../app/views/state-views.js';
 import { problemRank } from '../core/problem/problem.js';
 import { instantOf } from './instant-of.js';
@@ -48,7 +49,8 @@ export const viewLaunches = ({
 export const viewKeywords = ({ Tags = [], Instances }: GroupView): string =>
   [...Tags.map(({ Key, Value }) => `${Key}=${Value}`), ...Instances.map(({ ID }) => ID)].join(' ');
 
-export const viewProblem = (entry: AttentionEntry): Problem => ({
+export const viewProblem = (entry: AttentionEntry, serving: string | undefined): Problem => ({
+  ...(serving !== undefined && { serving }),
   level: entry.Level,
   name: entry.Name,
   cause: entry.Cause,
@@ -62,12 +64,16 @@ export const viewProblem = (entry: AttentionEntry): Problem => ({
   })),
 });
 
-export const viewAttention = (entry: AttentionEntry): AttentionItem => {
+/** `lines` has the fleet's groups by the IDs that the page shows. */
+export const viewAttention = (
+  entry: AttentionEntry,
+  lines: ReadonlyMap<string, GroupLine>,
+): AttentionItem => {
   const { Stack: stack, Groups, Group = Groups[0], Zone, Until } = entry;
   const qualified = (id: string) => (stack === undefined ? id : `${stack}/${id}`);
   const file = entry.Diagnosis?.Kind.startsWith('upload-') ? entry.Diagnosis.Resource : undefined;
   return {
-    ...viewProblem(entry),
+    ...viewProblem(entry, servingText(Groups.flatMap((id) => lines.get(qualified(id)) ?? []))),
     ...(file !== undefined && { file }),
     ...(stack === undefined ? {} : { stack }),
     ...(Group === undefined ? {} : { group: qualified(Group) }),

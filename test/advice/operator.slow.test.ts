@@ -178,7 +178,7 @@ scenario(
     for (let checks = 0; checks < 10; checks += 1) {
       await world.advance(10);
       const { out } = await holdfast(world, 'status', { tty: true, columns: 80 });
-      expect(out).toMatch(/^45 groups: no capacity \(blocked\)\n {2}t3.small in /);
+      expect(out).toMatch(/^45 groups: no capacity \(blocked\)\n {2}0 of 45 healthy\n {2}t3.small in /);
       expect(out.trimEnd().split('\n').length, out).toBeLessThanOrEqual(24);
     }
     expect(JSON.parse((await holdfast(world, 'status --json')).out).items).toHaveLength(45);

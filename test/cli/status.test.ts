@@ -51,7 +51,7 @@ describe('holdfast status', () => {
     const ran = await run('status', fleet([groupLine(), groupLine({ ID: 'api', Converged: false, State })]));
     expect([ran.exitCode, ran.out]).toEqual([
       0,
-      'api: updating since 2026-11-22 12:00:00 UTC\n  1 of 3 done\n\nIn all: 2 groups, 1 progressing, 1 converged\n',
+      'api: updating since 2026-11-22 12:00:00 UTC\n  3 of 3 healthy; 1 of 3 done\n\nIn all: 2 groups, 1 progressing, 1 converged\n',
     ]);
   });
 

@@ -10,6 +10,7 @@ import type { HookWait } from '../../core/member/instance.js';
 import { type InstanceRecord, isLive, providerOf } from '../../core/member/instance.js';
 import { memberStatus } from '../../core/member/member-status.js';
 import { asideText, type SetAside } from '../../core/member/set-aside.js';
+import { standInRoles } from '../../core/member/stand-in-roles.js';
 import { type DestroyOrder, type Order, terminatesInstance } from '../../core/order.js';
 import { breakerLimit } from '../../core/plan/breaker.js';
 import { untriedImages } from '../../core/plan/launch/untried-images.js';
@@ -72,6 +73,10 @@ export const describe = async (
     now,
   );
   const filled = effectiveAllocation(revision.spec, parted.group, record.rollout, entries);
+  const roles = standInRoles(
+    entries.map(({ member }) => member),
+    record.orders,
+  );
   const stored = storedFacts(record, record.orders.length, unobserved);
   // The members and the rollout can be newer than the status, which is all that a list reads.
   const { rollout: _, rolledBack: __, ...planned } = status;
@@ -115,6 +120,7 @@ export const describe = async (
     ...(unobserved === undefined ? {} : { NotObservedSince: iso(unobserved) }),
     Instances: entries.map((entry) => ({
       ...instanceView(record, entry),
+      ...(roles.has(entry.member.id) && { StandIn: roles.get(entry.member.id) }),
       ...waitsFor(revision, record, entry, now),
       ...(awaitsRepair(revision, entry) ? { ReplacedAt: iso(entry.graceEndsAt) } : {}),
     })),

@@ -99,6 +99,9 @@ export interface StateView {
   readonly Since?: string;
   /** The pets and quorum members that Holdfast may terminate after a thaw, in words. */
   readonly KeptByFreeze?: string;
+  /** How many of the healthy instances are stand-ins, and how many are spares; absent for none. */
+  readonly StandIns?: number;
+  readonly Spares?: number;
 }
 
 /** A group's members by `InstanceView.Status`, without the warm pool. */
@@ -169,6 +172,8 @@ export interface InstanceView {
   readonly Proving?: true;
   /** It has another config and does not pass the `HealthCheck`, so EC2's status checks judge it instead. */
   readonly CheckWaived?: true;
+  /** It runs beyond the size: as `stand-in` for a member that is not healthy, or as `spare` after a recovery. */
+  readonly StandIn?: 'stand-in' | 'spare';
   /** It was its cluster's leader at the last check. */
   readonly Leader?: true;
   /** Its `BeforeEnd` hook has failed, and it stays in standby until a user terminates it. */

@@ -1,6 +1,7 @@
 import type { EvacuationView, GroupLine } from '../../app/api-types.js';
 import { type AttentionItem, attentionOf, byUrgency } from '../../app/views/attention.js';
 import { foldAttention } from '../../app/views/fold-attention.js';
+import { servingText } from '../../app/views/serving.js';
 import { stateOf } from '../../app/views/state-views.js';
 import { matchesId } from '../../core/base/id-pattern.js';
 import { plural } from '../../core/text/plural.js';
@@ -9,7 +10,7 @@ import type { Command, CommandResult, Context } from '../command.js';
 import { Failure } from '../failure.js';
 import { keepShowing, WATCH } from '../keep-showing.js';
 import { isNamedBy, isPattern } from '../named-groups.js';
-import { entryText, type Progress, progressText } from '../render/attention.js';
+import { entryText, type Progress, progressText, type Serving } from '../render/attention.js';
 import { evacuationsOf, unreachableItem } from '../stack-attention.js';
 import { addressProblem } from '../target/address-steps.js';
 import type { Member } from '../target/target.js';
@@ -68,9 +69,10 @@ async function showStatus(context: Context, words: readonly string[]): Promise<C
   };
   const ok = items.every(({ Level }) => Level === 'notice');
   const progressing = reports.flatMap(progressOf);
+  const serving = servingIn(reports);
   const parts = [
-    ...foldAttention(items).map((entry) => entryText(entry, context)),
-    ...(progressing.length === 0 ? [] : [progressText(progressing, context)]),
+    ...foldAttention(items).map((entry) => entryText(entry, serving, context)),
+    ...(progressing.length === 0 ? [] : [progressText(progressing, serving, context)]),
   ];
   return {
     text: [...parts, `${parts.length === 0 ? 'All is well' : 'In all'}: ${summaryText(counts)}`].join('\n\n'),
@@ -83,6 +85,16 @@ async function showStatus(context: Context, words: readonly string[]): Promise<C
     ...(ok ? {} : { exitCode: 6 }),
   };
 }
+
+const servingIn = (reports: readonly Report[]): Serving => {
+  const lines = new Map(
+    reports.flatMap(({ label, groups }) => groups.map((it) => [`${label}/${it.ID}`, it] as const)),
+  );
+  return (groups) => {
+    const known = groups.flatMap(({ Stack, Group }) => lines.get(`${Stack}/${Group}`) ?? []);
+    return known.length === groups.length ? servingText(known) : undefined;
+  };
+};
 
 /** `STACK/GROUP` selects one stack. A stack's own label may contain a slash, a group's ID may not. */
 const mayHaveNamed = (label: string, words: readonly string[]): boolean =>

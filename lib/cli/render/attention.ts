@@ -21,14 +21,23 @@ const MOST_NAMED = 8;
 const timePhrase = (word: string, time: string | undefined): string =>
   time === undefined ? '' : ` ${word} ${timeText(time)} UTC`;
 
+/** Says how many members of these groups serve. */
+export type Serving = (groups: readonly Pick<AttentionEntry, 'Stack' | 'Group'>[]) => string | undefined;
+
 /** One cause in `holdfast status`. */
-export function entryText(entry: AttentionEntry, { stacks, paint, width }: Context): string {
+export function entryText(
+  entry: AttentionEntry,
+  serving: Serving,
+  { stacks, paint, width }: Context,
+): string {
   const { Stack, Level, Name, Group, Groups, Zone, Cause, Until, Diagnosis, Consequences } = entry;
   const isShared = Groups.length > 1;
   const own = isShared ? `${Groups.length} groups` : (Groups[0] ?? Zone);
   const subject = [stacks.length > 1 && Stack, own].filter(Boolean).join('/') || 'fleet';
   const level = Level === 'notice' ? '' : ` (${Level})`;
+  const counts = serving(Groups.map((it) => ({ Stack, Group: it })));
   const lines = [
+    ...(counts === undefined ? [] : [counts]),
     ...(isShared
       ? [
           `${Diagnosis?.Resource === undefined ? '' : `${Diagnosis.Resource} in `}${firstOf(Groups, MOST_NAMED)}`,
@@ -54,7 +63,11 @@ export interface Progress extends Pick<StateView, 'Name' | 'Cause' | 'WaitsFor' 
 }
 
 /** Renders the condition that each progressing group waits for, longest first. Groups that wait for the same thing share their lines. */
-export function progressText(groups: readonly Progress[], { stacks, width }: Context): string {
+export function progressText(
+  groups: readonly Progress[],
+  serving: Serving,
+  { stacks, width }: Context,
+): string {
   const nameOf = ({ Stack, Group }: Progress) => (stacks.length > 1 ? `${Stack}/${Group}` : Group);
   const sorted = groups.toSorted((a, b) => (a.Since ?? 'now').localeCompare(b.Since ?? 'now'));
   const alike = new Map<string, readonly [Progress, ...Progress[]]>();
@@ -68,7 +81,7 @@ export function progressText(groups: readonly Progress[], { stacks, width }: Con
       const [{ Name, Since, WaitsFor, Cause = 'Holdfast is checking the group' }] = all;
       return [
         hanging('', `${firstOf(all.map(nameOf), MOST_NAMED)}: ${Name}${timePhrase('since', Since)}`, width),
-        hanging('  ', operatorText([Cause, WaitsFor].filter(Boolean).join('; ')), width),
+        hanging('  ', operatorText([serving(all), Cause, WaitsFor].filter(Boolean).join('; ')), width),
       ];
     })
     .join('\n');

@@ -3,7 +3,7 @@ import { problemItems } from '../../app/views/attention.js';
 import { foldAttention } from '../../app/views/fold-attention.js';
 import { stepsOf } from '../../app/views/problem-views.js';
 import { linesOf, statusOf } from '../../app/views/state-views.js';
-import { shownWaits } from '../../app/views/wait-views.js';
+import { isWorthReferring, withoutRepeats } from '../../app/views/without-repeats.js';
 import type { Instant } from '../../core/base/ids.js';
 import { asideWord } from '../../core/member/set-aside.js';
 import { isWarning } from '../../core/problem/problem.js';
@@ -188,7 +188,7 @@ function instanceTable(group: GroupView, shown: readonly InstanceView[], now: In
   if (shown.length === 0) return 'all instances are healthy and up to date';
   const pets = group.Instances.some(({ LogicalID }) => LogicalID !== undefined);
   const plugged = group.Instances.some(({ ProviderID }) => ProviderID !== undefined);
-  const led = group.Instances.some(({ Leader }) => Leader);
+  const hasRoles = group.Instances.some(({ Leader, StandIn }) => Leader || StandIn);
   const sold = group.Spot !== undefined || group.Instances.some(({ Spot }) => Spot);
   const columns = [
     { header: 'INSTANCE' },
@@ -196,21 +196,18 @@ function instanceTable(group: GroupView, shown: readonly InstanceView[], now: In
     ...(pets ? [{ header: 'LOGICAL ID' }] : []),
     { header: 'STATE' },
     { header: 'HEALTH' },
-    ...(led ? [{ header: 'ROLE' }] : []),
+    ...(hasRoles ? [{ header: 'ROLE' }] : []),
     ...(sold ? [{ header: 'MARKET' }] : []),
     { header: 'HASH' },
     { header: 'AGE', align: 'right' as const },
     ...(look.wide ? ['TYPE', 'ZONE', 'ADDRESS'].map((header) => ({ header })) : []),
   ];
+  const reasonNote = reasonNotes(group);
   const rows = shown.map((instance): Row => {
-    const isAsWanted = instance.UpToDate || instance.AdoptedAsIs === true;
-    const isFine = statusOf(instance) === 'healthy' && isAsWanted && !instance.CheckWaived;
-    const { Reason } = instance;
     const isEnding = ENDING.has(instance.State);
     const notes = [
       ...(instance.UpToDate || isEnding ? [] : [configNote(instance)]),
-      // The reason for a healthy state appears only in the JSON.
-      ...(Reason === undefined || isFine || statusOf(instance) === 'waiting' ? [] : [Reason]),
+      ...reasonNote(instance),
       ...(instance.ReplacedAt === undefined ? [] : [replacedNote(group, instance.ReplacedAt, now)]),
       ...(instance.Aside ?? []).map(asideNote),
       ...(instance.WaitsFor === undefined ? [] : [waitNote(instance.WaitsFor)]),
@@ -223,7 +220,7 @@ function instanceTable(group: GroupView, shown: readonly InstanceView[], now: In
         ...(pets ? [instance.LogicalID ?? ''] : []),
         instance.State,
         healthCell(instance),
-        ...(led ? [instance.Leader ? 'leader' : ''] : []),
+        ...(hasRoles ? [instance.Leader ? 'leader' : (instance.StandIn ?? '')] : []),
         ...(sold ? [instance.Spot ? 'spot' : 'on-demand'] : []),
         { text: shortHash(instance.ConfigHash), style: instance.UpToDate ? undefined : 'doubtful' },
         agoText(instance.LaunchedAt, now),
@@ -233,6 +230,29 @@ function instanceTable(group: GroupView, shown: readonly InstanceView[], now: In
     };
   });
   return renderTable(columns, rows, look);
+}
+
+/** The reason for a healthy state appears only in the JSON. */
+const shownReason = (instance: InstanceView): string | undefined => {
+  const isAsWanted = instance.UpToDate || instance.AdoptedAsIs === true;
+  const isFine = statusOf(instance) === 'healthy' && isAsWanted && !instance.CheckWaived;
+  return isFine || statusOf(instance) === 'waiting' ? undefined : instance.Reason;
+};
+
+const isFailing = (instance: InstanceView): boolean => ['unhealthy', 'unknown'].includes(statusOf(instance));
+
+/** Gives the rows their reasons, in order. A failure that is printed above becomes a reference. */
+function reasonNotes(group: GroupView): (instance: InstanceView) => readonly string[] {
+  const { referenceTo } = withoutRepeats(group);
+  const references = new Map<string, string>();
+  return (instance) => {
+    const reason = shownReason(instance);
+    if (reason === undefined) return [];
+    if (!isFailing(instance) || !isWorthReferring(reason)) return [reason];
+    const reference = referenceTo(reason) ?? references.get(reason);
+    if (reference === undefined) references.set(reason, `same reason as ${instance.ID}`);
+    return [reference ?? reason];
+  };
 }
 
 /** The word by which the instance is counted, so that the rows add up to the counts. */
@@ -278,10 +298,11 @@ function differences(group: GroupView, look: Look): readonly string[] {
   const { Converged, Waits } = group;
   // The breaker, the rollout and evacuations have sections of their own.
   const apart = ['breaker', 'rollout', 'evacuation', ...(Converged && Waits?.length ? ['skipped'] : [])];
-  const lines = linesOf(group).filter(({ kind }) => !apart.includes(kind));
+  const rest = withoutRepeats(group, new Set(group.Instances.filter(isFailing).map(shownReason)));
+  const lines = rest.lines.filter(({ kind }) => !apart.includes(kind));
   const texts = (aside: boolean) =>
     lines.flatMap((line) => ((Converged && line.aside === true) === aside ? line.text : []));
-  const waits = shownWaits(Waits, Converged).map(({ What, Why, Until }) => {
+  const waits = rest.waits.map(({ What, Why, Until }) => {
     const until = Until === undefined || Why.includes(Until) ? '' : `, until ${timeText(Until)} UTC`;
     return `${What}: ${Why}${until}`;
   });
@@ -317,7 +338,7 @@ function remarks(group: GroupView, now: Instant, look: Look): readonly string[] 
         look,
         OUTCOMES[word] ?? 'heading',
         `Rolling update ${word}:`,
-        rolloutLines(group, Rollout, now),
+        rolloutLines(group, Rollout, now).map(withoutRepeats(group).shorten),
       ),
     );
   }

@@ -4,6 +4,7 @@ import type { CurrentMembers } from '../cluster/current-members.js';
 import type { ClusterIdentity } from '../cluster/identity.js';
 import type { QuorumHistory } from '../cluster/quorum-history.js';
 import type { OtherCounts } from '../member/member-counts.js';
+import type { StandInCounts } from '../member/stand-in-roles.js';
 import type { Cause } from '../problem/cause.js';
 import type { Problem } from '../problem/problem.js';
 import type { RolloutStatus } from '../rollout.js';
@@ -71,6 +72,7 @@ interface StatusCounts {
   readonly healthy: number;
   readonly upToDate: number;
   readonly members?: OtherCounts;
+  readonly standIns?: StandInCounts;
   readonly converged: boolean;
   /** Missing + unhealthy or unknown past grace + surplus that is not scaled in + outdated that no rollout explains. */
   readonly divergence: number;

@@ -26,7 +26,7 @@ it('lists what `holdfast status` lists, in its order and with its commands', asy
     'freeze',
   ]);
   expect(printed).toMatchObject({
-    items: attention.map(({ until: _, next, ...item }) => ({
+    items: attention.map(({ until: _, serving: __, next, ...item }) => ({
       ...item,
       next: next.flatMap(({ command, does }) => (command ? { command, does } : [])),
     })),

@@ -111,7 +111,6 @@ const lists = (claims: Claims, terminations: number) => {
         // A name is in only one of the three lists.
         notices: [],
         repairedPets: many(MAX_REPAIRED_PETS, (n) => ({ id: instance(n), name: 'n'.repeat(64), at })),
-        clusterPath: 'p'.repeat(200),
         pending: [
           {
             name: 'action refused',

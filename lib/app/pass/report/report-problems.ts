@@ -1,6 +1,7 @@
 import type { Instant } from '../../../core/base/ids.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
 import { providerOf } from '../../../core/member/instance.js';
+import { countStandIns } from '../../../core/member/stand-in-roles.js';
 import {
   allFindings,
   dueAt,
@@ -70,6 +71,7 @@ export const reportProblems = async (
   const shared = status.converged ? undefined : sharedFailure(state.records);
   const unconvergedSince = state.group.status.unconvergedSince ?? now;
   const image = await failedImage(state, status);
+  const standIns = countStandIns(state.records, state.group.orders);
   const isAtWork = !status.converged && state.group.watch !== 'free' && state.group.watch !== 'destroyed';
   return withFindings(
     state,
@@ -80,6 +82,7 @@ export const reportProblems = async (
       ...(await unlessCallFails(state, diagnoseRollout(state, status, diagnosed, now))),
       ...repairedPetsAfter(state, now),
       ...(isAtWork && flavorFacts(state.runtime, state.revision)),
+      ...(standIns && { standIns }),
       ...(image && { failedImage: image }),
       ...(shared && { sharedFailure: shared }),
       ...(now < overriddenUntil && { overriddenUntil }),

@@ -40,19 +40,21 @@ const ProblemPanel = ({ group, problem }: { readonly group: GroupDetail; readonl
   );
 };
 
-const Override = ({ group: { id, breaker } }: { readonly group: GroupDetail }) => {
+const Override = ({ group: { id, breaker, cells, healthy, declared } }: { readonly group: GroupDetail }) => {
   const { since = now.value, overrideUntil } = breaker;
   if (overrideUntil !== undefined && overrideUntil > now.value)
     return <p>Repair continues until the override expires {untilText(overrideUntil, now.value)}.</p>;
   return (
     <>
       <p>
-        Repair has been paused for {lengthText(now.value - since)}. Only instances that EC2 terminated are
-        replaced, a few at a time.
+        Repair has been paused for {lengthText(now.value - since)}.{' '}
+        {cells.some(({ standIn }) => standIn === 'stand-in')
+          ? 'Each stand-in that stays healthy for ten minutes replaces a failed instance.'
+          : 'Failed instances keep running, and terminated ones are replaced a few at a time.'}
       </p>
       <button
         type="button"
-        class="button danger"
+        class={healthy < declared ? 'button danger' : 'button'}
         disabled={readOnly.value !== undefined}
         onClick={() => askOverride(id)}
       >

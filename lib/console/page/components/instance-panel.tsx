@@ -35,6 +35,7 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
       <header>
         <h2 class="code">{cell.instance ?? 'no instance'}</h2>
         <span class={BUCKETS[cell.bucket].tone}>{bucketText(cell.bucket)}</span>
+        {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         <button
           type="button"
           class="button plain"

@@ -94,6 +94,7 @@ const Row = ({ cell, hasNames }: { readonly cell: Instance; readonly hasNames: b
       </th>
       <td title={cell.reason}>
         <span class={BUCKETS[bucket].tone}>{bucketText(bucket)}</span>
+        {cell.standIn === undefined ? null : <span class="chip still">{cell.standIn}</span>}
         {aside.some(({ as }) => as === 'protected') ? <span class="chip still">protected</span> : null}
       </td>
       {hasNames ? <td class="code">{cell.logicalId}</td> : null}

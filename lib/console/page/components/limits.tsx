@@ -9,6 +9,7 @@ import { Status } from './status.js';
 /** The scaling limits, the disruption budget and the breaker. */
 export const Limits = ({ group }: { readonly group: GroupDetail }) => {
   const { budget, breaker } = group;
+  const standIns = group.cells.filter(({ standIn }) => standIn !== undefined).length;
   return (
     <section class="block limits" aria-labelledby="limits">
       <h2 id="limits">{group.scaling === undefined ? '' : 'Size, '}budget and breaker</h2>
@@ -32,7 +33,7 @@ export const Limits = ({ group }: { readonly group: GroupDetail }) => {
             {group.healthy} healthy, minimum available {budget.floor}
             <p class="soft">
               During replacements: at most {budget.maxUnavailable} unavailable, at most {budget.ceiling}{' '}
-              running
+              running{standIns === 0 ? '' : `, plus ${plural(standIns, 'stand-in')}`}
             </p>
           </dd>
         </div>

@@ -165,3 +165,37 @@ it.skipIf(!hasBrowser)(
   },
   120_000,
 );
+
+it.skipIf(!hasBrowser)(
+  'says that stand-ins have restored the service, and marks them',
+  async () => {
+    const plane = await startLocalPlane();
+    const { page, inTurn } = await openConsole(plane);
+    const properties = {
+      Flavor: { Plugin: 'vanilla', Properties: { HealthCheck: { HTTP: { Port: 80 } } } },
+      Repair: { Grace: '2m' },
+    };
+    await inTurn(async () => {
+      await plane.api('Group.CommitGroup', { Spec: spreadCattle('catalog', 4, { properties }) });
+      await plane.clock.advance(300_000);
+      for (const { id } of plane.members('catalog').slice(1)) plane.machines.kill(id);
+      await plane.clock.advance(480_000);
+    });
+    const serving = '.alarm b:text-is("4 of 4 healthy, including 3 stand-ins")';
+    await page.waitForSelector(serving);
+    await page.reload();
+    await page.waitForSelector('.band .cell');
+    await shoot(page, 'incident-stand-ins-fleet');
+    await page.click('.band');
+    await page.waitForSelector(`.group-main ${serving}`);
+    await checkLooks(page, 'stand-ins');
+    expect(await page.locator('.instances .chip').allTextContents()).toEqual(Array(3).fill('stand-in'));
+    const text = await page.innerText('.group-main');
+    expect(text).toContain('at most 4 running, plus 3 stand-ins');
+    expect(text).toContain('Each stand-in that stays healthy');
+    for (const cause of [/no answer to the http check/g, /the limit is 1/g])
+      expect(text.match(cause)).toHaveLength(1);
+    expect(await page.locator('.alarm .button.danger').count()).toBe(0);
+  },
+  180_000,
+);

@@ -1,0 +1,44 @@
+import type { InstanceId } from '../base/ids.js';
+import { type Order, terminatingInstances } from '../order.js';
+import { type InstanceRecord, isPresent } from './instance.js';
+
+export type StandInRole = 'stand-in' | 'spare';
+
+/** The healthy instances of each role. */
+export type StandInCounts = Readonly<Partial<Record<StandInRole, number>>>;
+
+const isHealthy = ({ health }: InstanceRecord): boolean => health === 'healthy';
+
+/** The marks that views show. No link ties a stand-in to its member, so the healthy and oldest ones count as needed. */
+export const standInRoles = (
+  records: readonly InstanceRecord[],
+  orders: readonly Order[],
+): ReadonlyMap<InstanceId, StandInRole> => {
+  const leaving = terminatingInstances(orders);
+  const marked = records.filter((it) => (it.standIn ?? it.hasStandIn) !== undefined && isPresent(it));
+  const needed = marked.filter((it) => it.hasStandIn !== undefined && !isHealthy(it)).length;
+  return new Map(
+    marked
+      .filter(({ id, standIn }) => standIn !== undefined && !leaving.has(id))
+      .sort(
+        (a, b) =>
+          Number(isHealthy(b)) - Number(isHealthy(a)) ||
+          a.launchedAt - b.launchedAt ||
+          (a.id < b.id ? -1 : 1),
+      )
+      .map(({ id }, index) => [id, index < needed ? 'stand-in' : 'spare']),
+  );
+};
+
+export const countStandIns = (
+  records: readonly InstanceRecord[],
+  orders: readonly Order[],
+): StandInCounts | undefined => {
+  const roles = standInRoles(records, orders);
+  let counts: StandInCounts | undefined;
+  for (const record of records) {
+    const role = roles.get(record.id);
+    if (role !== undefined && isHealthy(record)) counts = { ...counts, [role]: (counts?.[role] ?? 0) + 1 };
+  }
+  return counts;
+};
