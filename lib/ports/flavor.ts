@@ -4,6 +4,7 @@ import type { Json } from '../core/base/json.js';
 import type { ClusterMember, ClusterView } from '../core/cluster/cluster.js';
 import type { CurrentMembers } from '../core/cluster/current-members.js';
 import type { QuorumRule } from '../core/cluster/quorum-rule.js';
+import type { Recovery } from '../core/cluster/recovery.js';
 import type { Release } from '../core/cluster/stale-members.js';
 import type { HealthReport, UnstartedChecks } from '../core/member/instance.js';
 import type { UserScript } from '../core/spec/boot-text.js';
@@ -320,6 +321,8 @@ export interface Flavor {
     survivor: FlavorMember,
     members?: readonly FlavorMember[],
   ): NodeTask;
+  /** Absent if `recover` works with any properties, or does not exist. */
+  recovery?(properties: Json): Recovery;
   /** The member addresses of an existing cluster that the group joins. */
   joins?(properties: Json): readonly string[];
   /**
@@ -339,6 +342,8 @@ export interface Flavor {
    * Creates a new cluster from a backup, on the member that runs the task. The task refuses if the cluster holds data.
    */
   restore?(properties: Json, context: FlavorContext, url: string): NodeTask | undefined;
+  /** Whether `restore` also works on a member that waits to join. Absent: it needs an empty cluster. */
+  restoresAlone?(properties: Json): boolean;
   /** Whether a replacement can continue with its predecessor's volumes. Absent: no. */
   keepsVolumes?(properties: Json): boolean;
   /** Whether a member can boot, stop, and enter service when it is started much later. Absent: no. */
@@ -368,3 +373,6 @@ export interface FlavorRegistry {
   /** Also finds a flavor plugin, whether or not a control plane has it. */
   find(name: string): Flavor | undefined;
 }
+
+export const recoveryOf = (flavor: Flavor | undefined, properties: Json): Recovery =>
+  flavor?.recovery?.(properties) ?? (flavor?.recover === undefined ? 'manual' : 'guided');

@@ -144,11 +144,34 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     },
     steps: ['wait'],
   },
-  'majority-terminated': {
-    group: etcd(),
-    begin: (world, [one, other]) => terminated(world, [one, other]),
-    steps: [`flavor recover ${ID}`],
-  },
+  'majority-terminated': [
+    {
+      group: etcd(),
+      begin: (world, [one, other]) => terminated(world, [one, other]),
+      steps: [`flavor recover ${ID}`],
+    },
+    {
+      group: pets(ID, PET_ADDRESSES, {
+        plugin: 'cluster',
+        flavor: { Init: 'start', Members: 'list', Leave: 'leave', Remove: 'remove' },
+      }),
+      begin: async (world, [one, other]) => ({
+        ...(await terminated(world, [one, other])),
+        edit: { 'Flavor.Properties.Recover': 'recover' },
+      }),
+      omits: /flavor recover/,
+      steps: ['edit Flavor.Properties.Recover', `flavor recover ${ID}`],
+    },
+    {
+      group: managers(3),
+      begin: async (world, [one, other, survivor]) => ({
+        ...(await terminated(world, [one, other])),
+        account: { survivors: () => world.others.terminate(survivor) },
+      }),
+      omits: /flavor recover/,
+      steps: ['account cluster', 'account survivors', `flavor recover ${ID}`],
+    },
+  ],
   'all-terminated': [
     { group: etcd(), begin: terminated, steps: [`flavor recover ${ID}`] },
     {

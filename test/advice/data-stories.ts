@@ -1,7 +1,7 @@
 import type { DataCause } from '../../lib/core/problem/cause.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { rolesIn, spreadLeaderGroup, staleFirst, untagVolume, volumeAt } from '../support/stale-members.js';
-import { ID, type Stories } from './story.js';
+import { fault, ID, type Stories } from './story.js';
 
 const group = spreadLeaderGroup(ID);
 
@@ -39,7 +39,7 @@ export const DATA_STORIES: Stories<DataCause> = {
       },
       shows: /have failed on (vol-\w+),.* holdfast.volume from \1.* volume forget app \1 .* destroy-instance/,
       omits: /correct the/,
-      steps: ['account volume', `volume forget ${ID}`],
+      steps: ['account dependency', 'account volume', `volume forget ${ID}`],
     },
     {
       group: pets(ID, ['a', 'b'], {
@@ -52,7 +52,19 @@ export const DATA_STORIES: Stories<DataCause> = {
         return { edit: { 'Instance.Properties.Volumes.data.Ebs.VolumeSize': 50 } };
       },
       shows: 'it may be full',
-      steps: ['edit Instance.Properties.Volumes.data.Ebs.VolumeSize'],
+      steps: ['account dependency', 'edit Instance.Properties.Volumes.data.Ebs.VolumeSize'],
+    },
+    {
+      group: pets(ID, ['a', 'b'], {
+        instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } },
+        properties: { Repair: { Grace: '3m' } },
+      }),
+      begin: (world, [member]) => {
+        world.others.terminate(member);
+        return { account: { dependency: fault(world, { kind: 'checks-never-pass', status: 'impaired' }) } };
+      },
+      shows: /may be sound.* You lose the writes since the snapshot/,
+      steps: ['account dependency'],
     },
   ],
   'repair-pending': {
@@ -67,8 +79,9 @@ export const DATA_STORIES: Stories<DataCause> = {
   },
   'pet-replaced': {
     group: pets(ID, ['a']),
-    begin: (world, [member]) => {
+    begin: async (world, [member]) => {
       world.others.shutDown(member);
+      await world.advance(900);
       return {};
     },
     shows: /terminated i-\w+ \(a\) at .* its successor lacks its data/,

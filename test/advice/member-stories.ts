@@ -7,6 +7,8 @@ import { type Ec2Story, fault, ID, type Stories, start } from './story.js';
 
 const web = spreadCattle(ID, 3);
 const etcd = pets(ID, PET_ADDRESSES, { plugin: 'etcd' });
+const managers = cattle(ID, 3, { plugin: 'swarm/manager', flavor: { Cluster: ID } });
+const workers = cattle('agents', 2, { plugin: 'swarm/worker', flavor: { Cluster: ID } });
 const DESTROY = `group destroy-instance ${ID}`;
 const mayLoseData = () => true;
 
@@ -78,6 +80,32 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     },
     steps: ['edit Spot.Fallback'],
   },
+  'managers-unavailable': [
+    {
+      group: managers,
+      begin: async (world, [one, other]) => {
+        await start(world, workers);
+        // Their agents go offline first, because IAM denies a command to a terminated instance.
+        for (const id of [one, other]) world.others.stop(id);
+        await world.advance(420);
+        for (const id of [one, other]) world.others.terminate(id);
+        return { mayLoseData };
+      },
+      shows: /^app: quorum lost .* as a result: .*health unknown in agents/,
+      omits: /SSM agent|destroy-instance/,
+      steps: [`flavor recover ${ID}`],
+    },
+    {
+      group: managers,
+      begin: async (world, members) => {
+        await start(world, workers);
+        for (const id of members) world.others.stop(id);
+        return { account: { instance: () => members.map((id) => world.others.start(id)) } };
+      },
+      shows: /^app: cluster stopped .*health unknown in agents/,
+      steps: ['account instance'],
+    },
+  ],
   ...CHURN_STORIES,
   ...FLAPPING_STORIES,
   'retirement-scheduled': {

@@ -189,7 +189,7 @@ const take = async (
   return kind === 'inspect' ? 0 : EFFECT_MS;
 };
 
-const withKey = (text: string, key: string, value: unknown): string => {
+export const withKey = (text: string, key: string, value: unknown): string => {
   const document = JSON.parse(text);
   const path = key.split('.');
   let parent = document.Properties;

@@ -100,7 +100,7 @@ describe('every view of a group agrees with the others and with the cloud', () =
       await views.until('converged');
       const status = await views.cli('status');
       expect(status.out).toMatch(
-        /^web: rolled back \(warning\)\n {2}revision 2 failed: i-\w+ did not keep running/,
+        /^web: rolled back \(warning\)\n {2}(\d) of \1 healthy\n {2}revision 2 failed: i-\w+ did not keep running/,
       );
       expect((await views.cli('group history web')).out).toMatch(/^ +2 .* failed, rolled back$/m);
     },

@@ -28,7 +28,7 @@ scenario(
     await world.advance(3_600);
     const status = await statusOf(world);
     expect(status).toContain(
-      `6 web: retirement scheduled (warning) EC2 has scheduled instance-stop at 2026-01-05 00:00:00 UTC for ${stopped}, instance-retirement at 2026-01-10 00:00:00 UTC for ${retired}`,
+      `6 web: retirement scheduled (warning) 3 of 3 healthy EC2 has scheduled instance-stop at 2026-01-05 00:00:00 UTC for ${stopped}, instance-retirement at 2026-01-10 00:00:00 UTC for ${retired}`,
     );
     expect(status).toContain(`system-reboot at 2026-01-03 00:00:00 UTC for ${rebooted}`);
 

@@ -20,7 +20,7 @@ import { clusterReport } from '../views/cluster-report.js';
 import { allowRepairs } from './lifecycle.js';
 import { clusterOf, clusterOperation, survivorOf } from './recover.js';
 import { knownGroup, requireIdRepeated } from './require-group.js';
-import { survivorViews } from './survivors.js';
+import { survivorViews, whyNoRecovery } from './survivors.js';
 
 const flavorNamed = (runtime: Runtime, name: string): Flavor => {
   const flavor = runtime.flavors.find(name);
@@ -103,6 +103,7 @@ export const healthyMembers = async (
     record.status.current,
   );
   const cluster = await viewWhenAllEnded(runtime, revision, all, answers, record);
+  const NoRecovery = cluster?.kind === 'lost' && !cluster.allEnded && whyNoRecovery(flavor, revision);
   return {
     Instances: members.map((member) => {
       const report = reports.get(member.id);
@@ -113,7 +114,9 @@ export const healthyMembers = async (
         ...(report?.output === undefined ? {} : { Output: report.output }),
       };
     }),
-    ...(cluster === undefined ? {} : { Cluster: clusterReport(cluster) }),
+    ...(cluster === undefined
+      ? {}
+      : { Cluster: { ...clusterReport(cluster), ...(NoRecovery && { NoRecovery }) } }),
     ...(cluster?.kind === 'lost' ? { Survivors: survivorViews(all, answers, record.volumes) } : {}),
   };
 };

@@ -22,7 +22,7 @@ import type { Invocation, Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
 import { refound, refoundEmpty } from './refound.js';
 import { watchedGroup } from './require-group.js';
-import { silentMembers } from './survivors.js';
+import { silentMembers, whyNoRecovery } from './survivors.js';
 
 const POLL_MS = 500;
 /** Time reserved at the end of an invocation to report the result. */
@@ -48,13 +48,15 @@ export const clusterOf = async (runtime: Runtime, id: string): Promise<Cluster> 
 
 /** A cluster-wide operation of the flavor. @throws {RefusedError} when the flavor does not support it. */
 export const clusterOperation = <What extends 'recover' | 'rotate'>(
-  { group, flavor }: Cluster,
+  { group, flavor, revision }: Cluster,
   what: What,
 ): NonNullable<Flavor[What]> => {
   const found = flavor[what];
   if (found !== undefined) return found;
-  const lacks = what === 'recover' ? 'has no quorum to recover' : 'has no tokens to rotate';
-  throw new RefusedError(`group "${group.id}" ${lacks}: its flavor is "${flavor.name}"`);
+  const why = what === 'recover' && whyNoRecovery(flavor, revision);
+  throw new RefusedError(
+    why || `group "${group.id}" has no tokens to rotate: its flavor is "${flavor.name}"`,
+  );
 };
 
 /** The named survivor. @throws {RefusedError} when it is not a running member. */

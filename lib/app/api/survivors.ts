@@ -1,9 +1,12 @@
 import type { InstanceId } from '../../core/base/ids.js';
+import { MANUAL_RECOVERY, noRecoverCommand } from '../../core/cluster/recovery.js';
 import { leastStale, recommendedSurvivor, whyNoSurvivor } from '../../core/cluster/survivors.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
+import type { Revision } from '../../core/spec/group-spec.js';
 import { recencyAt } from '../../core/volumes/newest-data.js';
 import { staleLoss } from '../../core/volumes/stale-loss.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
+import { type Flavor, recoveryOf } from '../../ports/flavor.js';
 import type { FlavorAnswers } from '../health/ask-flavor.js';
 import { memberDataIn } from '../health/node-notes.js';
 import type { SurvivorView } from '../views/cluster-report.js';
@@ -40,4 +43,15 @@ export const survivorViews = (
         ...(!answered.has(id) && { Silent: true }),
       };
     });
+};
+
+/** Why no survivor of this group can become a new cluster. */
+export const whyNoRecovery = (flavor: Flavor, { spec, quorum }: Revision): string | undefined => {
+  if (quorum === undefined)
+    return `group "${spec.id}" has no quorum to recover: its flavor is "${flavor.name}"`;
+  const recovery = recoveryOf(flavor, spec.flavor.properties);
+  if (recovery === 'guided') return undefined;
+  return recovery === 'manual'
+    ? `the flavor "${flavor.name}" of group "${spec.id}" has no recovery: see ${MANUAL_RECOVERY}`
+    : noRecoverCommand(spec.id);
 };

@@ -66,6 +66,8 @@ export interface ProblemView {
     readonly Since?: string;
     /** The name of the group's problem that explains this one. */
     readonly ConsequenceOf?: string;
+    /** The group that has that problem, if it is another. Set by clients. */
+    readonly InGroup?: string;
     /** The IAM actions whose failure has caused the problem. */
     readonly Calls?: readonly string[];
   };
@@ -99,6 +101,8 @@ export interface StateView {
   readonly Since?: string;
   /** The pets and quorum members that Holdfast may terminate after a thaw, in words. */
   readonly KeptByFreeze?: string;
+  /** Identifies the cluster of an unconverged group that has problems. Managers and their workers share it. */
+  readonly Cluster?: string;
   /** How many of the healthy instances are stand-ins, and how many are spares; absent for none. */
   readonly StandIns?: number;
   readonly Spares?: number;

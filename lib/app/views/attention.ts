@@ -1,4 +1,4 @@
-import { isWarning, problemRank } from '../../core/problem/problem.js';
+import { isWarning, type ProblemName, problemRank } from '../../core/problem/problem.js';
 import { plural } from '../../core/text/plural.js';
 import type { EvacuationView, FleetProblemView, GroupLine, GroupView, ProblemView } from './api-views.js';
 import { stateOf } from './state-views.js';
@@ -35,7 +35,7 @@ export const attentionOf = (
   const active = groups.filter((group) => stateOf(group).Condition !== 'inactive');
   const fleetThaw = riskyThawSteps(all);
   const problems = active
-    .flatMap(problemItems)
+    .flatMap((group) => problemItems(group).map((item) => withManagersProblem(item, group, all)))
     .map((it) => (it.Diagnosis?.Kind === 'fleet-frozen' ? { ...it, ...fleetThaw } : it));
   // One sweep observes all groups, so they share this problem.
   const isUnobserved = ({ Name }: AttentionItem) => Name === 'not observed';
@@ -47,6 +47,37 @@ export const attentionOf = (
     ...fleet,
     ...problems.filter((item) => !isUnobserved(item)),
   ].sort(byUrgency);
+};
+
+const MANAGERS_DOWN: readonly string[] = [
+  'cluster stopped',
+  'identity lost',
+  'quorum lost',
+  'no majority',
+  'health unknown',
+] satisfies ProblemName[];
+
+const lacksManagers = ({ Diagnosis }: ProblemView): boolean => Diagnosis?.Kind === 'managers-unavailable';
+
+/** Makes the workers' problem a consequence of their managers' problem, with its steps. */
+const withManagersProblem = (
+  item: AttentionItem,
+  { State }: GroupLine,
+  all: readonly GroupLine[],
+): AttentionItem => {
+  if (item.Diagnosis === undefined || !lacksManagers(item) || State?.Cluster === undefined) return item;
+  const root = all
+    .filter((other) => other.State?.Cluster === State.Cluster)
+    .flatMap(problemItems)
+    .find((it) => MANAGERS_DOWN.includes(it.Name) && !lacksManagers(it));
+  if (root === undefined) return item;
+  const ConsequenceOf = root.Diagnosis?.ConsequenceOf ?? root.Name;
+  return {
+    ...item,
+    Next: root.Next,
+    Steps: root.Steps,
+    Diagnosis: { ...item.Diagnosis, ConsequenceOf, InGroup: root.Group },
+  };
 };
 
 const LEVELS: readonly AttentionItem['Level'][] = ['blocked', 'warning', 'notice'];

@@ -21,6 +21,8 @@ export interface ClusterReport {
   readonly Reason?: string;
   /** No original member is left, so a recovery creates an empty cluster. */
   readonly AllEnded?: true;
+  /** Why `Flavor.Recover` would refuse every survivor of the lost quorum. */
+  readonly NoRecovery?: string;
   /** The quorum is kept by one leader, and needs no majority. */
   readonly ByLeader?: true;
   /** Empty without a quorum, which the member list requires. */

@@ -23,13 +23,22 @@ export const foldAttention = (items: readonly AttentionItem[]): readonly Attenti
   return joinedByCalls([...byCause.values()]).map((same) => {
     const root =
       same.find((it) => it.Diagnosis?.ConsequenceOf === undefined && it.Call === undefined) ?? same[0];
+    const isOfWorkers = (it: AttentionItem) =>
+      it.Diagnosis?.InGroup !== undefined && it.Diagnosis.InGroup === root.Group;
+    const nameOf = (it: AttentionItem) => (isOfWorkers(it) ? `${it.Name} in ${it.Group}` : it.Name);
     const Until = same.find((it) => it.Until)?.Until;
     return {
       ...withCalls(withJointRollback(root, same), same),
       Level: same[0].Level,
       ...(Until !== undefined && { Until }),
-      Groups: [...new Set([root, ...same].flatMap(({ Group, Groups }) => Group ?? Groups ?? []))],
-      Consequences: [...new Set(same.flatMap((it) => (it.Call === undefined ? it.Name : [])))].filter(
+      Groups: [
+        ...new Set(
+          [root, ...same.filter((it) => !isOfWorkers(it))].flatMap(
+            ({ Group, Groups }) => Group ?? Groups ?? [],
+          ),
+        ),
+      ],
+      Consequences: [...new Set(same.flatMap((it) => (it.Call === undefined ? nameOf(it) : [])))].filter(
         (it) => it !== root.Name && it !== 'freeze',
       ),
     };
@@ -59,6 +68,6 @@ const keyOf = ({ Stack, Group, Zone, Name, Diagnosis }: AttentionItem): string =
   return JSON.stringify(
     isShared
       ? [Stack, Diagnosis.Kind, Diagnosis.Resource]
-      : [Stack, name, Group ?? Diagnosis?.Resource, Zone],
+      : [Stack, name, Diagnosis?.InGroup ?? Group ?? Diagnosis?.Resource, Zone],
   );
 };

@@ -11,8 +11,8 @@ import { problemViews } from './problem-views.js';
 
 export const stateView = (id: string, facts: StateFacts, now: number, needsSignatures = false): StateView => {
   const { name, condition, why, problems } = groupState(facts, now);
-  const { instancePlugin: plugin, unconvergedSince, kept, clusterPath, standIns } = facts.status;
-  const where = { group: id, plugin, now, needsSignatures, kept, clusterPath };
+  const { instancePlugin: plugin, unconvergedSince, kept, cluster, standIns } = facts.status;
+  const where = { group: id, plugin, now, needsSignatures, kept, cluster };
   const notices = noticesOf(facts, now);
   return {
     Name: name,
@@ -23,6 +23,7 @@ export const stateView = (id: string, facts: StateFacts, now: number, needsSigna
     ...(condition === 'progressing' && why !== undefined && waitView(facts.status)),
     ...(unconvergedSince !== undefined && { Since: iso(unconvergedSince) }),
     ...(kept?.freeze && { KeptByFreeze: kept.freeze }),
+    ...(cluster && problems.length > 0 && { Cluster: cluster.path }),
     ...(standIns?.['stand-in'] && { StandIns: standIns['stand-in'] }),
     ...(standIns?.spare && { Spares: standIns.spare }),
   };

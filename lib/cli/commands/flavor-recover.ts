@@ -43,6 +43,7 @@ function requireLost(group: string, { Cluster }: Result<'Flavor.Healthy'>): void
       `the cluster of group "${group}" has its quorum: there is nothing to recover`,
     );
   }
+  if (Cluster.NoRecovery !== undefined) throw new Failure('Refused', Cluster.NoRecovery);
   if (Cluster.Quorum === 'lost') return;
   throw new Failure(
     'Refused',

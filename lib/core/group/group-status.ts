@@ -3,6 +3,7 @@ import type { EndingCertificate } from '../cluster/certificate.js';
 import type { CurrentMembers } from '../cluster/current-members.js';
 import type { ClusterIdentity } from '../cluster/identity.js';
 import type { QuorumHistory } from '../cluster/quorum-history.js';
+import type { ClusterTraits } from '../cluster/recovery.js';
 import type { OtherCounts } from '../member/member-counts.js';
 import type { StandInCounts } from '../member/stand-in-roles.js';
 import type { Cause } from '../problem/cause.js';
@@ -127,8 +128,8 @@ export interface StatusReport {
   readonly kept?: KeptByHolds;
   /** Newest first. */
   readonly repairedPets?: readonly RepairedPet[];
-  /** The parameter path of the members' cluster. Only advice needs it, so a converged group has none. */
-  readonly clusterPath?: string;
+  /** Only advice needs it, so a converged group has none. */
+  readonly cluster?: ClusterTraits;
   /** An unhealthy member is being drained or terminated. The counts have it as `leaving`. */
   readonly removesFailed?: true;
   /** Members are moving out of an evacuated zone. */

@@ -44,6 +44,8 @@ export type MemberCause =
   | 'members-flapping'
   | 'repair-disabled'
   | 'health-unknown'
+  /** Workers are checked through their managers, which give no member list. */
+  | 'managers-unavailable'
   | 'check-never-passed'
   | 'target-group-missing'
   /** No load balancer sends the target group traffic, or none in the member's zone. */

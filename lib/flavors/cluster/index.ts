@@ -1,6 +1,7 @@
 import { RefusedError } from '../../core/base/errors.js';
 import { isIpv4 } from '../../core/base/ip-range.js';
 import { isJsonObject, type Json } from '../../core/base/json.js';
+import { noRecoverCommand } from '../../core/cluster/recovery.js';
 import { bootText, scriptsAt } from '../../core/spec/boot-text.js';
 import { CLUSTER_COMMANDS } from '../../core/spec/cluster-commands.js';
 import type { Flavor, FlavorContext, NodeCommand } from '../../ports/flavor.js';
@@ -131,9 +132,7 @@ export const cluster: Flavor = {
 
   recover(properties, context, survivor, members = []) {
     if (clusterProperties(properties).Recover === undefined)
-      throw new RefusedError(
-        `group "${context.group}" has no command to recover with: commit Flavor.Properties.Recover, which replaces no instance`,
-      );
+      throw new RefusedError(noRecoverCommand(context.group));
     // A replica may follow the survivor, but its data no longer counts as the cluster's.
     const others = members.filter(
       ({ id, isEstablished, hasData }) =>
@@ -144,6 +143,9 @@ export const cluster: Flavor = {
     const Subjects = [...others.map(({ id }) => id), ...marks].join(' ');
     return { on: 'itself', command: action('Recover', properties, context, { Subjects }) };
   },
+
+  recovery: (properties) =>
+    clusterProperties(properties).Recover === undefined ? 'needs-command' : 'guided',
 
   founding: () => ({ fixed: {}, needsNewGroup: true }),
 

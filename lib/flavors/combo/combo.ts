@@ -9,6 +9,7 @@ import { nearest } from '../../core/text/nearest.js';
 import { listed, quoted } from '../../core/text/schema-issues.js';
 import { drainStepsOf } from '../../ports/drain-steps.js';
 import type { Flavor, FlavorRegistry, ProbeAnswer } from '../../ports/flavor.js';
+import { recoveryOf } from '../../ports/flavor.js';
 import { propertyIssues } from '../property-issues.js';
 import { merged, partScripts } from './merge.js';
 import { type Part, partsOf } from './parts.js';
@@ -121,6 +122,10 @@ export const combo = (known: FlavorRegistry): Flavor => {
       return task ?? refuse('none of these flavors can be recovered');
     },
 
+    recovery: (properties) =>
+      first(properties, (part) => part.flavor.recover && recoveryOf(part.flavor, part.properties)) ??
+      'manual',
+
     rotate(properties, context) {
       const task = first(properties, (part) => part.flavor.rotate?.(part.properties, context));
       return task ?? refuse('none of these flavors has join tokens');
@@ -136,6 +141,9 @@ export const combo = (known: FlavorRegistry): Flavor => {
 
     restore: (properties, context, url) =>
       first(properties, (part) => part.flavor.restore?.(part.properties, context, url)),
+
+    restoresAlone: (properties) =>
+      parts(properties).some((part) => part.flavor.restoresAlone?.(part.properties)),
 
     plugins: (properties) =>
       parts(properties).flatMap((part, index) =>

@@ -98,6 +98,8 @@ export const etcd: Flavor = {
     joinNeedsAllVoters: true,
   }),
 
+  restoresAlone: () => true,
+
   dataFolder: (properties) => etcdProperties(properties).DataDir ?? DATA_DIR,
 };
 

@@ -30,10 +30,10 @@ import { withOpenErrors } from '../orders/open-errors.js';
 import { type PassState, publishEvent, saveGroup } from '../pass-state.js';
 import { tagsProblem } from '../tags/update-tags.js';
 import { unlessCallFails } from '../unless-call-fails.js';
+import { clusterTraits } from './cluster-traits.js';
 import { diagnose, diagnoseRollout, statusCauses } from './diagnose.js';
 import { failedImage } from './failed-image.js';
 import { fileDrift } from './file-drift.js';
-import { flavorFacts } from './flavor-facts.js';
 import { leaderProblems } from './leader-problems.js';
 
 /** The minutes in which a metric with a period of an hour has three points. */
@@ -73,6 +73,7 @@ export const reportProblems = async (
   const image = await failedImage(state, status);
   const standIns = countStandIns(state.records, state.group.orders);
   const isAtWork = !status.converged && state.group.watch !== 'free' && state.group.watch !== 'destroyed';
+  const cluster = isAtWork && clusterTraits(state);
   return withFindings(
     state,
     {
@@ -81,7 +82,7 @@ export const reportProblems = async (
       ...(await statusCauses(state, status, now)),
       ...(await unlessCallFails(state, diagnoseRollout(state, status, diagnosed, now))),
       ...repairedPetsAfter(state, now),
-      ...(isAtWork && flavorFacts(state.runtime, state.revision)),
+      ...(cluster && { cluster }),
       ...(standIns && { standIns }),
       ...(image && { failedImage: image }),
       ...(shared && { sharedFailure: shared }),

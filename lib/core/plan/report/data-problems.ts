@@ -64,7 +64,12 @@ export const volumeSuspect = (situation: Situation): Problem | undefined => {
       name: 'volume suspect',
       why: `successive instances of ${slot} have failed on ${volumes.join(', ')}, while others with the same config are healthy, so ${revision.quorum ? '' : 'it may be full, or '}its data may be unusable (${last.id}: ${last.healthReason})${aside}`,
       ...(present && { instance: present.id }),
-      cause: { kind: 'bad-data', resource, ...(observed.cluster?.kind === 'read' && { canCopy: true }) },
+      cause: {
+        kind: 'bad-data',
+        resource,
+        instances: last.id,
+        ...(observed.cluster?.kind === 'read' && { canCopy: true }),
+      },
     };
   }
   return undefined;

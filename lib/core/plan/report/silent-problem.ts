@@ -35,6 +35,8 @@ export const healthUnknown = (situation: Situation): Problem | undefined => {
     return problem(`and its replacement waits${held === undefined ? '' : ` (${held})`}`, instead);
   // A call has failed, so a successor could not be checked either.
   if (member.unasked) return causedBy(problem('so it is not replaced', 'call'), member.failedCall);
+  if (revision.quorum === undefined && cluster !== undefined && cluster.kind !== 'read')
+    return { ...problem('so it is not replaced'), cause: { kind: 'managers-unavailable' } };
   if (isReached) return problem('although its peers reach it', 'nothing');
   const isUnlisted = revision.quorum !== undefined && cluster?.kind !== 'read';
   return problem(

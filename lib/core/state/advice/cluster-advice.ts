@@ -1,7 +1,7 @@
 import { WAY_TEXTS } from '../../cluster/lone-member.js';
 import { deleteCommand, oldDataText } from '../../cluster/old-data.js';
 import type { ClusterCause } from '../../problem/cause.js';
-import { declareRemovedCopy } from './data-advice.js';
+import { declareRemovedCopy, recoverFromSurvivor } from './data-advice.js';
 import {
   type Advice,
   change,
@@ -24,12 +24,34 @@ const PATIENCE_MS = 10 * 60_000;
 export const waitForQuorum = ({ since, now }: Incident, why: string) =>
   wait(why, since !== undefined && now < since + PATIENCE_MS ? since + PATIENCE_MS : undefined);
 
-const recover = ({ group }: Incident) =>
-  losing(
-    run(`flavor recover ${group}`, 'creates a new cluster from one survivor'),
+const recover = (it: Incident) =>
+  recoverFromSurvivor(
+    it,
+    'creates a new cluster from one survivor',
     'the missing members are gone for good (docs/reference/runbooks.md#quorumslost)',
     'the writes that only they had',
   );
+
+const foundAgain = ({ group, resource: backup, cluster }: Incident) => {
+  const found = `flavor recover ${group}`;
+  const empty = losing(run(found, 'founds an empty cluster'), 'there is no backup', 'all data');
+  const restoring = (command: string, does: string) =>
+    losing(run(command, does), 'no member with data is left', 'the writes since that backup');
+  if (backup === undefined) return [empty];
+  if (cluster?.restoresAlone)
+    return [restoring(`flavor restore ${group}`, 'restores the newest backup'), empty];
+  // The empty cluster ends this entry, and its own backup may become the newest.
+  return [
+    restoring(
+      found,
+      'founds the empty cluster that the newest backup needs. First stop its clients, and copy the next command',
+    ),
+    restoring(
+      `flavor restore ${group} --from ${backup}`,
+      'restores the backup, once that cluster is healthy',
+    ),
+  ];
+};
 
 const startMembers = (it: Incident) =>
   change(
@@ -118,18 +140,20 @@ export const CLUSTER_ADVICE: Advice<ClusterCause> = {
     describe(it),
     recover(it),
   ],
-  'majority-terminated': (it) => [checkMembers(it), recover(it)],
-  'all-terminated': (it) => [
+  'majority-terminated': (it) => [
     checkMembers(it),
-    declareRemovedCopy(it),
-    it.resource !== undefined &&
+    recover(it),
+    it.cluster?.recovery === 'manual' &&
       losing(
-        run(`flavor restore ${it.group}`, 'restores the newest backup'),
-        'no member with data is left',
-        'the writes since that backup',
+        change(
+          'survivors',
+          `terminate the survivors in ${it.plugin ?? 'EC2'}; status then offers an empty cluster`,
+        ),
+        'you give the cluster up',
+        'all data',
       ),
-    losing(run(`flavor recover ${it.group}`, 'founds an empty cluster'), 'there is no backup', 'all data'),
   ],
+  'all-terminated': (it) => [checkMembers(it), declareRemovedCopy(it), ...foundAgain(it)],
   'quorum-too-small': (it) => [
     rollBack(it),
     edit(it, 'Allocation', 'declare at least three members'),

@@ -1,6 +1,8 @@
+import { MANUAL_RECOVERY } from '../../cluster/recovery.js';
 import type { DataCause } from '../../problem/cause.js';
 import {
   type Advice,
+  bootOutput,
   change,
   checkMembers,
   ec2,
@@ -25,8 +27,23 @@ export const declareRemovedCopy = (it: Incident) =>
 export const enlargeVolume = (it: Incident) =>
   it.sizeKey !== undefined && edit(it, it.sizeKey, 'raise the size if the volume is full; its data stays');
 
-export const recoverCommand = ({ group, survivor }: Incident): string =>
-  `flavor recover ${group}${survivor === undefined ? '' : ` --survivor ${survivor}`}`;
+/** Offers `flavor recover` only where the flavor accepts it. */
+export const recoverFromSurvivor = (it: Incident, does: string, precondition: string, loses: string) => {
+  const { group, survivor, cluster } = it;
+  if (cluster?.recovery === 'needs-command')
+    return edit(
+      it,
+      'Flavor.Properties.Recover',
+      `add this command if ${precondition}; status then offers a recovery`,
+    );
+  return losing(
+    cluster?.recovery === 'manual'
+      ? change('cluster', `restore the cluster by hand from a survivor's data (${MANUAL_RECOVERY})`)
+      : run(`flavor recover ${group}${survivor === undefined ? '' : ` --survivor ${survivor}`}`, does),
+    precondition,
+    loses,
+  );
+};
 
 const copyAgain = (it: Incident) => {
   const { group, resource = '' } = it;
@@ -65,8 +82,9 @@ export const DATA_ADVICE: Advice<DataCause> = {
           'instance',
           'repair the members with current data; if none can start, stop them to allow a recovery',
         )
-      : losing(
-          run(recoverCommand(it), 'starts the stale member as the leader'),
+      : recoverFromSurvivor(
+          it,
+          'starts the stale member as the leader',
           'no member with current data can return',
           'all writes since it fell behind',
         ),
@@ -74,27 +92,38 @@ export const DATA_ADVICE: Advice<DataCause> = {
   'only-old-data': (it) => [
     checkMembers(it),
     declareRemovedCopy(it),
-    losing(
-      run(recoverCommand(it), 'starts a new cluster with the old data of this member'),
+    recoverFromSurvivor(
+      it,
+      'starts a new cluster with the old data of this member',
       'no newer copy exists',
       'all writes since it fell behind',
     ),
   ],
+  // The healthy pets may have booted long ago, so they do not prove that a boot works now.
   'bad-data': (it) => [
+    bootOutput({ ...it, instance: it.instances }),
     unhealthy(it),
+    change(
+      'dependency',
+      'the volume may be sound, so first check what a boot needs, such as package sources, secrets and other services',
+    ),
     enlargeVolume(it),
     ...(it.canCopy
       ? copyAgain(it)
       : [
-          change(
-            'volume',
-            `repair the data on ${it.resource}, or restore it (docs/tasks/volumes.md#backup-and-restore)`,
+          losing(
+            change(
+              'volume',
+              `repair the data on ${it.resource}, or restore it (docs/tasks/volumes.md#backup-and-restore)`,
+            ),
+            "the boot output or the software's log shows that the data is at fault",
+            'the writes since the snapshot, if you restore it',
           ),
         ]),
   ],
   // `group protect` stops no repair, and a cluster refuses standby.
   'repair-pending': (it) => [
-    it.instance === undefined || it.clusterPath !== undefined
+    it.instance === undefined || it.cluster !== undefined
       ? run(`freeze ${it.group} --reason repair`, 'keeps all members until you thaw the group')
       : run(
           `group standby ${it.group} ${it.instance} --reason repair`,
@@ -109,10 +138,7 @@ export const DATA_ADVICE: Advice<DataCause> = {
   ],
   'pet-replaced': (it) => [
     events(it),
-    change(
-      'data',
-      'restore any data from your backup; Volumes would keep it next time (docs/tasks/volumes.md)',
-    ),
+    change('data', 'restore any data from your backup'),
     wait('this notice ends after a day', it.retryAt),
   ],
   'one-copy': (it) => [

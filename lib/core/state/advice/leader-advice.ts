@@ -1,6 +1,6 @@
 import type { LeaderCause } from '../../problem/cause.js';
 import { waitForQuorum } from './cluster-advice.js';
-import { declareRemovedCopy, recoverCommand } from './data-advice.js';
+import { declareRemovedCopy, recoverFromSurvivor } from './data-advice.js';
 import { type Advice, change, checkMembers, ec2, losing, run, terminate, wait } from './step.js';
 
 export const LEADER_ADVICE: Advice<LeaderCause> = {
@@ -24,8 +24,9 @@ export const LEADER_ADVICE: Advice<LeaderCause> = {
         'its data outside Volumes',
       ),
     declareRemovedCopy(it),
-    losing(
-      run(recoverCommand(it), 'makes one survivor the leader'),
+    recoverFromSurvivor(
+      it,
+      'makes one survivor the leader',
       'no member with newer data can return (docs/reference/runbooks.md#quorumslost)',
       'the writes that the survivor lacks',
     ),

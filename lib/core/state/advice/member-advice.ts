@@ -143,6 +143,13 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
         'its data outside Volumes, and its service if it still works',
       ),
   ],
+  'managers-unavailable': (it) => [
+    checkMembers(it),
+    change(
+      'managers',
+      "restore the cluster's managers: workers are checked through them, and may be healthy",
+    ),
+  ],
   'check-never-passed': (it) => [
     checkMembers(it),
     change('agent', 'start the software that the check tests, and let Systems Manager reach the instances'),

@@ -21,7 +21,7 @@ export interface Step {
 export interface Incident
   extends Cause,
     Pick<Problem, 'instance' | 'canRollBack'>,
-    Pick<StatusReport, 'clusterPath'> {
+    Pick<StatusReport, 'cluster'> {
   readonly group: string;
   /** The group's instance plugin; absent for EC2. */
   readonly plugin?: string;
@@ -36,7 +36,7 @@ export interface Incident
 /** The facts of an incident that are the same for all problems of a group. */
 export type Surroundings = Pick<
   Incident,
-  'group' | 'plugin' | 'now' | 'needsSignatures' | 'kept' | 'clusterPath'
+  'group' | 'plugin' | 'now' | 'needsSignatures' | 'kept' | 'cluster'
 >;
 
 /** The steps for each cause, safest first. A step that does not apply is `undefined` or `false`. */
