@@ -11,6 +11,7 @@ import { lockDirectory } from './disk/lock-directory.js';
 import { forgetful, type Keeper, type Kept, persistIn } from './disk/persist.js';
 import { type LocalDynamoDb, localDynamoDb, noTable } from './dynamodb/local-dynamodb.js';
 import { oneAtATime } from './dynamodb/one-at-a-time.js';
+import { withImage } from './ec2/add-to-world.js';
 import { type LocalEc2, localEc2, type Timing, type World } from './ec2/index.js';
 import { type LocalElb, localElb } from './elb/local-elb.js';
 import type { EmittedEvent } from './events/event.js';
@@ -153,7 +154,10 @@ export async function startLocalCloud(options: LocalCloudOptions): Promise<Local
     pageSize,
     publicParameter: (name) => {
       const { images, publicParameters } = ec2.world();
-      return publicParameters?.[name] ?? publicImage(name, images);
+      const image = publicImage(name, images);
+      if (image && !images.some(({ id }) => id === image.id))
+        ec2.changeWorld((world) => withImage(world, image));
+      return publicParameters?.[name] ?? image?.id;
     },
     changed: flushed('ssm'),
   });

@@ -33,7 +33,13 @@ export async function makeUp(
     images.push(image);
   }
   const before = cloud.ec2.world();
-  cloud.ec2.changeWorld((world) => completed(world, { ...named, images: [...named.images, ...images] }));
+  // A new image gets the root device that the document expects, since only the real account knows better.
+  const root = JSON.stringify(document).includes('"DeviceName":"/dev/sda1"')
+    ? { rootDevice: '/dev/sda1' }
+    : {};
+  cloud.ec2.changeWorld((world) =>
+    completed(world, { ...named, images: [...named.images, ...images] }, root),
+  );
   const after = cloud.ec2.world();
   const vpc = vpcOf(after, named.subnets);
   const targetGroups = named.targetGroups.filter(
@@ -99,13 +105,17 @@ const vpcOf = ({ subnets }: World, named: readonly string[]): string | undefined
   subnets.find(({ id }) => named.includes(id))?.vpc;
 
 /** Adds every referenced resource that the world lacks. */
-export function completed(world: World, named: NamedThings): World {
+export function completed(
+  world: World,
+  named: NamedThings,
+  newImage: { readonly rootDevice?: string } = {},
+): World {
   const vpc = vpcOf(world, named.subnets);
   const inVpc = vpc === undefined ? {} : { vpc };
   const steps: readonly ((world: World) => World)[] = [
     ...named.images
       .filter(isImage)
-      .map((id) => (now: World) => (has(now.images, id) ? now : withImage(now, { id }))),
+      .map((id) => (now: World) => (has(now.images, id) ? now : withImage(now, { id, ...newImage }))),
     ...named.zones.filter(isZone).map((zone) => (now: World) => withZone(now, zone)),
     (now) => withSubnets(now, named),
     ...named.interfaces

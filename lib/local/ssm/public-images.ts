@@ -1,7 +1,4 @@
-interface Image {
-  readonly id: string;
-  readonly architecture?: string;
-}
+import type { ImagePlace } from '../ec2/world.js';
 
 /** Aliases under which AWS and distributions publish their newest images; each ends in, or holds, an architecture. */
 const ALIASES: readonly RegExp[] = [
@@ -10,10 +7,22 @@ const ALIASES: readonly RegExp[] = [
   /^\/aws\/service\/canonical\/ubuntu\/server\/[\w.]+\/stable\/[\w.]+\/(amd64|arm64)\/hvm\/[\w-]+\/ami-id$/,
 ];
 
-/** The last listed image with the alias's architecture, or `undefined` for an unknown alias. */
-export function publicImage(name: string, images: readonly Image[]): string | undefined {
+const UBUNTU_SUFFIX = 'ubuntu';
+
+/**
+ * The last listed image with the alias's architecture, or `undefined` for an unknown alias. Ubuntu has another root device
+ * than Amazon Linux and Debian, so its aliases name a copy of that image, which the account may not have yet.
+ */
+export function publicImage(name: string, images: readonly ImagePlace[]): ImagePlace | undefined {
   const architecture = ALIASES.map((alias) => alias.exec(name)?.[1]).find((found) => found !== undefined);
   if (architecture === undefined) return undefined;
   const wanted = architecture === 'arm64' ? 'arm64' : 'x86_64';
-  return images.findLast((image) => image.architecture === wanted)?.id;
+  const image = images.findLast((it) => it.architecture === wanted && !it.id.endsWith(UBUNTU_SUFFIX));
+  if (image === undefined || !name.includes('/ubuntu/')) return image;
+  return {
+    ...image,
+    id: `${image.id}${UBUNTU_SUFFIX}`,
+    name: `${image.name}-${UBUNTU_SUFFIX}`,
+    rootDevice: '/dev/sda1',
+  };
 }
