@@ -215,6 +215,11 @@ export interface PinResolver {
    * @throws {RefusedError} when the caller may not describe images.
    */
   windowsImage(properties: Json, pins: Pins): Promise<string | undefined>;
+  /**
+   * The root device of each existing image that an instance plugin's properties launch under these pins, by image ID.
+   * @throws {RefusedError} when the caller may not describe images.
+   */
+  rootDevices(properties: Json, pins: Pins): Promise<Readonly<Record<string, string>>>;
   /** Returns the resources that a launch could not use. @throws {RefusedError} when the caller may not describe them. */
   missing(kind: LaunchResource, ids: readonly string[]): Promise<readonly MissingResource[]>;
   subnets(ids: readonly string[]): Promise<readonly Subnet[]>;

@@ -14,6 +14,7 @@ import { checkInterfaces } from './check/check-interfaces.js';
 import { checkJoin } from './check/check-join.js';
 import { checkLaunches, isInherited } from './check/check-launches.js';
 import { checkLoads } from './check/check-loads.js';
+import { checkRootDevice } from './check/check-root-device.js';
 import { checkRules } from './check/check-rules.js';
 import { checkShort } from './check/check-short.js';
 import { checkTargetGroups } from './check/check-target-groups.js';
@@ -142,6 +143,7 @@ const CHECKS = {
   windowsImage: async ({ before, revision, origin }, runtime) => ({
     issues: await windowsIssues(runtime, before, revision, origin),
   }),
+  rootDevice: (commit, runtime) => (keepsLaunches(commit) ? {} : checkRootDevice(runtime, commit.revision)),
   founding: ({ before, revision, origin, members }, runtime) => ({
     issues: foundingIssues(runtime, before, revision, { origin, hasMembers: members.count > 0 }),
   }),

@@ -43,11 +43,10 @@ export const sharedReads = (
     (question) => pins.resolve(...question),
   );
   const missing = memoize(String, (question: Parameters<typeof pins.missing>) => pins.missing(...question));
-  const windowsImage = memoize(
-    ([Instance, pinned]: Parameters<typeof pins.windowsImage>) =>
-      pinnedParts({ Instance }) + JSON.stringify([pinned.images, pinned.launchTemplateVersion]),
-    (question) => pins.windowsImage(...question),
-  );
+  const imageKey = ([Instance, pinned]: Parameters<typeof pins.windowsImage>) =>
+    pinnedParts({ Instance }) + JSON.stringify([pinned.images, pinned.launchTemplateVersion]);
+  const windowsImage = memoize(imageKey, (question) => pins.windowsImage(...question));
+  const rootDevices = memoize(imageKey, (question) => pins.rootDevices(...question));
   return {
     ...runtime,
     instances: {
@@ -68,6 +67,7 @@ export const sharedReads = (
       ...pins,
       resolve: (...question) => resolve(question),
       missing: (...question) => missing(question),
+      rootDevices: (...question) => rootDevices(question),
       windowsImage: (...question) => windowsImage(question),
     },
     alarmReader: { ...alarmReader, states: memoize(String, (names) => alarmReader.states(names)) },

@@ -26,6 +26,7 @@ export const pluginRuntime = (runtime: Runtime, plugin: string, options: Session
 const NO_PINS: PinResolver = {
   resolve: async () => ({ images: {}, subnets: [] }),
   missing: async () => [],
+  rootDevices: async () => ({}),
   windowsImage: async () => undefined,
   subnets: async () => [],
   interfaces: async () => [],

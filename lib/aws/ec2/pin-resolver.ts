@@ -79,6 +79,18 @@ export function pinResolver({ ec2, ssm }: { readonly ec2: EC2Client; readonly ss
       // The API Reference spells it "Windows" in its enumeration and "windows" in its text.
       return image?.Platform?.toLowerCase() === 'windows' ? image.ImageId : undefined;
     },
+    rootDevices: async (given, pins) => {
+      const properties = asObject(withoutNulls(given));
+      const byImage = new Map(
+        pins.types?.map((type) => [imageFor(properties, pins, type.name), { ...pins, types: [type] }]),
+      );
+      const images = await Promise.all(
+        (byImage.size > 0 ? [...byImage.values()] : [pins]).map((it) => launchedImage(ec2, properties, it)),
+      );
+      return Object.fromEntries(
+        images.flatMap((it) => (it?.RootDeviceName ? [[it.ImageId, it.RootDeviceName]] : [])),
+      );
+    },
     missing: (kind, ids) =>
       missingResources(ec2, kind, ids).catch((error: unknown) => {
         throw refusedOr(error);

@@ -1,0 +1,38 @@
+import { isTransient, RefusedError } from '../../../core/base/errors.js';
+import { isJsonObject, type Json } from '../../../core/base/json.js';
+import type { Revision } from '../../../core/spec/group-spec.js';
+import type { Runtime } from '../../runtime.js';
+import type { Findings } from '../findings.js';
+
+/** Which of these is the root differs by image (EC2 User Guide, "Device names on Linux instances"). */
+const ROOT_DEVICES: readonly string[] = ['/dev/xvda', '/dev/sda1'];
+
+/** Warns of a mapping that names another image's root device. An image that cannot be read now causes no warning. */
+export const checkRootDevice = async (
+  runtime: Pick<Runtime, 'pins'>,
+  { spec, pins }: Revision,
+): Promise<Findings> => {
+  const { properties } = spec.instance;
+  const mapped = [field(field(properties, 'RunInstancesInput'), 'BlockDeviceMappings')]
+    .flat()
+    .flatMap((it: Json, index) => {
+      const device = String(field(it, 'DeviceName'));
+      return ROOT_DEVICES.includes(device) && field(it, 'NoDevice') === null ? { device, index } : [];
+    });
+  if (mapped.length === 0) return {};
+  const roots = await runtime.pins.rootDevices(properties, pins).catch((error: unknown) => {
+    if (isTransient(error) || error instanceof RefusedError) return {};
+    throw error;
+  });
+  const warnings = Object.entries<string>(roots).flatMap(([image, root]) =>
+    mapped
+      .filter(({ device }) => device !== root && ROOT_DEVICES.includes(root))
+      .map(
+        ({ device, index }) =>
+          `Instance.Properties.RunInstancesInput.BlockDeviceMappings[${index}].DeviceName: the root device of ${image} is ${root}, so "${device}" does not set the root volume's size or encryption; write "${root}"`,
+      ),
+  );
+  return { warnings };
+};
+
+const field = (value: Json, key: string): Json => (isJsonObject(value) ? (value[key] ?? null) : null);
