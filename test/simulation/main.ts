@@ -4,18 +4,21 @@ import { chooseMutants, chooseTask, chooseTasks, range } from './command/choose.
 import { type Options, parseOptions } from './command/options.js';
 import { playMutants } from './command/play-mutants.js';
 import { jsonOf, playMany, playOne } from './command/play-stories.js';
+import { playTask } from './command/play-task.js';
 import { withPool } from './command/pool.js';
 import type { Task } from './command/task.js';
 import { say } from './command/terminal.js';
 import { whyStale } from './mutants/mutated.js';
-import { ALL_MUTANTS } from './simulations.js';
+import { ALL_MUTANTS, simulationOf } from './simulations.js';
 
 const SEARCHED_SEEDS = 500;
 
-const runOne = (task: Task): Promise<readonly boolean[]> =>
-  withPool({ workers: 1, mutants: ALL_MUTANTS.filter(({ name }) => name === task.mutant) }, (pool) =>
-    Promise.all(pool.map((play) => playOne(task, play))),
-  );
+/** Without a mutant the story runs in this process, so that a debugger and stack traces show the sources. */
+const runOne = async (task: Task): Promise<readonly boolean[]> => {
+  if (task.mutant === undefined) return [await playOne(task, (it) => playTask(simulationOf(it.mode), it))];
+  const mutants = ALL_MUTANTS.filter(({ name }) => name === task.mutant);
+  return withPool({ workers: 1, mutants }, (pool) => Promise.all(pool.map((play) => playOne(task, play))));
+};
 
 const runMany = async (options: Options): Promise<readonly boolean[]> => {
   const { workers, onlyMutants, shrink, search } = options;

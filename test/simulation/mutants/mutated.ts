@@ -38,6 +38,8 @@ export const compileMutants = async (mutants: readonly AnyMutant[]): Promise<str
     ...BUNDLING,
     entryPoints: [fileURLToPath(new URL('./simulations.ts', SIMULATION))],
     format: 'cjs',
+    // Mutants are suspicious code on purpose.
+    logLevel: 'error',
     write: false,
     plugins: [await variants(mutants)],
   });
