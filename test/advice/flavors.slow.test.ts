@@ -89,7 +89,7 @@ const stepsOf = (
 ): readonly Step[] =>
   kinds.flatMap((kind) =>
     [undefined, 'report' as const].flatMap((offers) => {
-      const named = kind === 'no-logical-id' ? instance : resource;
+      const named = ['no-logical-id', 'no-leader'].includes(kind) ? instance : resource;
       const cause = { kind: kind as CauseKind, resource: named, instances: instance, count: 3, offers };
       return stepsFor({ name: 'diverged', why: '', cause, instance, canRollBack: true }, where);
     }),

@@ -163,7 +163,8 @@ export const GROUP_STORIES: Stories<GroupCause> = {
         setLoad(world, undefined);
         return { account: { metric: () => setLoad(world, 100) } };
       },
-      shows: /load unknown \(warning\) since 2026-01-01 00:1\d:\d\d UTC the metric App\/Sessions has no data/,
+      shows:
+        /load unknown \(warning\) since 2026-01-01 00:1\d:\d\d UTC 2 of 2 healthy the metric App\/Sessions has no data/,
       event: 'group.load-unknown',
       staysConverged: true,
       steps: ['account metric'],

@@ -366,7 +366,7 @@ export const LAUNCH_STORIES: Stories<LaunchCause> = {
         await world.commit(cattle(ID, 1, { run: { ImageId: 'ami-0bad' } }));
         return { edit: { 'Instance.Properties': instanceOf(cattle(ID, 1)) } };
       },
-      steps: ['edit Instance.Properties'],
+      steps: ['edit Repair.Grace', 'edit Instance.Properties'],
     },
     {
       group: web,

@@ -38,6 +38,8 @@ export interface Remedies {
   readonly passes?: () => unknown;
   /** The command by which the operator ends a hold that a step has set. */
   readonly afterwards?: string;
+  /** The cause of a notice that the steps themselves leave. */
+  readonly leaves?: string;
   /** Whether a step may lose data now; never, by default. */
   readonly mayLoseData?: () => boolean;
 }
@@ -82,7 +84,6 @@ export const holdfast = (plane: ControlPlane, line: string, given: Given = {}): 
 };
 
 const problemsIn = ({ items }: Status) => items.filter(({ diagnosis }) => diagnosis !== undefined);
-const isOver = (status: Status) => problemsIn(status).length === 0 && status.progressing === undefined;
 
 const pollStatus = async (
   plane: ControlPlane,
@@ -115,11 +116,14 @@ export const followAdvice = async (plane: ControlPlane, remedies: Remedies): Pro
   const tried = new Map<string, string>();
   const named = (...kinds: string[]) =>
     [...tried].flatMap(([name, kind]) => (kinds.includes(kind) ? name : []));
+  const openIn = (status: Status) =>
+    problemsIn(status).filter(({ diagnosis }) => diagnosis?.kind !== remedies.leaves);
+  const isOver = (status: Status) => openIn(status).length === 0 && status.progressing === undefined;
   for (let pause = 0; ; ) {
     await pollStatus(plane, pause, isOver);
-    const status = await pollStatus(plane, EFFECT_MS, (it) => isOver(it) || problemsIn(it).length > 0);
+    const status = await pollStatus(plane, EFFECT_MS, (it) => isOver(it) || openIn(it).length > 0);
     if (isOver(status)) return named('wait', 'command', 'edit', 'account');
-    const offered = problemsIn(status).flatMap(({ group, steps = [] }) =>
+    const offered = openIn(status).flatMap(({ group, steps = [] }) =>
       steps.map((step) => ({ ...step, group })),
     );
     for (const { steps } of problemsIn(status))

@@ -93,6 +93,7 @@ const lists = (claims: Claims, terminations: number) => {
         untidied: { since: at, reason: text, byHand: text },
         spot: { because: text },
         warm: { because: text },
+        cluster: { path: 'p'.repeat(200), recovery: 'needs-command', restoresAlone: true },
       },
       ...({
         reasons: many(20, () => text),
