@@ -26,9 +26,14 @@ export const withFailure = (
   const { failures, health, healthSince } = member;
   const since = failedAt(member);
   if (since === undefined) return failures;
-  const { count, downMs } = failures && since < seriesEndsAt(failures) ? failures : { count: 0, downMs: 0 };
+  const series = failures && since < seriesEndsAt(failures) ? failures : { since, count: 0, downMs: 0 };
   const until = health === 'unhealthy' ? now : healthSince;
-  return { count: count + Number(recovers), downMs: downMs + Math.max(0, until - since), lastAt: now };
+  return {
+    since: series.since,
+    count: series.count + Number(recovers),
+    downMs: series.downMs + Math.max(0, until - since),
+    lastAt: now,
+  };
 };
 
 /** The member's series is long enough to report, and has not ended. */

@@ -320,6 +320,7 @@ export interface InstanceRecord extends StandInMarks {
 
 /** The member's latest run of failures from which it has recovered. */
 export interface FailureSeries {
+  readonly since: Instant;
   readonly count: number;
   readonly downMs: number;
   /** When the last one was added. */

@@ -4,6 +4,7 @@ import type { Instant } from '../base/ids.js';
 import { isObserved } from '../group/freeze.js';
 import type { GroupRecord } from '../group/group-record.js';
 import { type GroupStatus, troubledSince } from '../group/group-status.js';
+import { findingOf } from '../problem/lasting-problems.js';
 import { alarmOf, type ProblemAlarm } from '../problem/problem.js';
 import { groupState, noticesOf, type StateFacts, storedFacts } from './group-state.js';
 
@@ -20,7 +21,13 @@ export const alarmsOf = (facts: StateFacts, now: Instant): readonly ProblemAlarm
 export const withAlarmClock = (group: GroupRecord, status: GroupStatus, now: Instant): GroupStatus => {
   const facts = storedFacts({ ...group, status }, group.orders.length, undefined);
   if (isObserved(group) || !alarmsOf(facts, now).includes('GroupsDivergent')) return status;
-  const alarmingSince = Math.min(troubledSince(group.status) ?? now, status.divergentSince ?? now);
+  // Counted from its report, flapping could raise the alarm long after its last failure.
+  const flapsSince = findingOf(status, 'flapping')?.cause?.since ?? now;
+  const alarmingSince = Math.min(
+    troubledSince(group.status) ?? now,
+    status.divergentSince ?? now,
+    flapsSince,
+  );
   // Time alone turns a divergence into a problem, and no pass needs to store that.
   return alarmingSince === troubledSince(status) ? status : { ...status, alarmingSince };
 };

@@ -6,6 +6,7 @@ it.each([
   "a pet's successors fail",
   'a failing scale-out is undone',
   'a termination is denied',
+  'a member keeps failing',
   'Step Functions has an outage',
 ] as const)(
   'an alarm begins and ends with its cause: %s',

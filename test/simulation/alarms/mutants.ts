@@ -93,6 +93,22 @@ export const ALARM_MUTANTS: readonly AlarmMutant[] = [
     rule: 'silent',
   },
   {
+    name: 'report flapping only while the member is healthy',
+    file: 'lib/core/member/failure-series.ts',
+    find: '!reached(failedAt(member) ?? now,',
+    replace: 'failedAt(member) === undefined && !reached(now,',
+    story: 'a member keeps failing',
+    rule: 'flaps',
+  },
+  {
+    name: 'count flapping from its report',
+    file: 'lib/core/state/group-alarms.ts',
+    find: "findingOf(status, 'flapping')?.cause?.since ?? now",
+    replace: 'now',
+    story: 'a member fails three times',
+    rule: 'late',
+  },
+  {
     name: 'keep dead letters for two weeks',
     file: 'lib/infra/dead-letters.ts',
     find: 'Duration.minutes(20)',

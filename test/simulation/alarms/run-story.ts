@@ -3,7 +3,7 @@ import { startWorld, type World } from '../../support/world.js';
 import { unvaried, type Variation, variedIncident } from '../generators/variation.js';
 import { ENTRY_OF } from '../laws/alarms.js';
 import type { Outcome } from '../simulation.js';
-import { documentOf, ID, type Scene, STORIES, type Story, type StoryName } from './stories.js';
+import { documentOf, faultMinutes, ID, type Scene, STORIES, type Story, type StoryName } from './stories.js';
 import { type Minute, witnessRecoveries, witnessShortages } from './witnesses.js';
 
 /** By seed. Below four minutes, the fleet's alarm waits longer than the witness (`divergenceMinutes`). */
@@ -53,7 +53,7 @@ const play = async (world: World, story: Story, setting: Setting): Promise<reado
     },
   };
   await story.begin(scene);
-  const endsAt = 5 * grace + 20;
+  const endsAt = faultMinutes(grace);
   scene.at(endsAt, async () => {
     await story.end?.(scene);
     // A launch that works would settle the failures too.
@@ -89,9 +89,13 @@ export const judge = async (name: StoryName, setting: Setting): Promise<Outcome>
   if (full.checked === 0 || (raises === undefined && short.checked === 0))
     throw new Error(`"${name}" has not reached a witness`);
   const raised = [...new Set(minutes.flatMap(({ alarms }) => alarms))].join().toLowerCase();
+  const starts = minutes.filter(({ alarms }, at) => alarms.length > 0 && !minutes[at - 1]?.alarms.length);
   // Only young losses keep an alarm for an hour, and a story with its own end has none.
   const stale = story.end && minutes.at(10 - FULL_MINUTES)?.alarms[0];
   const violations = [
+    ...(story.staysRaised && starts.length > 1
+      ? [{ rule: 'flaps' as const, message: `${raised} fired ${starts.length} times` }]
+      : []),
     ...(stale
       ? [{ rule: 'lingers' as const, message: `${stale} outlasts the recovery by ten minutes` }]
       : []),

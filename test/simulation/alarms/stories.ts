@@ -27,6 +27,8 @@ export interface Story {
   readonly end?: (scene: Scene) => unknown;
   /** The group is never short for long. Its fault has to raise this alarm nevertheless, or none. */
   readonly raises?: string | false;
+  /** That alarm does not clear and return. */
+  readonly staysRaised?: true;
 }
 
 export const documentOf = (
@@ -41,12 +43,29 @@ export const documentOf = (
   return arePets ? pets(ID, [...'abcdef'].slice(0, size), more) : cattle(ID, size, more);
 };
 
+export const faultMinutes = (grace: number): number => 5 * grace + 20;
+
 const failBoots = ({ world }: Scene) => world.faults.add({ kind: 'checks-never-pass', status: 'impaired' });
 
 const withoutSuccessor = (harm: 'terminate' | 'impair' | 'stop') => (scene: Scene) => {
   failBoots(scene);
   scene.world.others[harm](scene.ids[0] ?? '');
 };
+
+/** One member is down for five of each 13 minutes, and recovers for the last time just before the fault's end. */
+const flapping = (failures: number): Story => ({
+  size: 3,
+  properties: { Repair: { UnhealthyTimeout: '10m' } },
+  begin: ({ world, ids: [id = ''], grace, at }) => {
+    for (let n = 0; n < failures; n += 1) {
+      const recoversAt = faultMinutes(grace) - 1 - 13 * n;
+      at(recoversAt - 5, () => world.others.impair(id));
+      at(recoversAt, () => world.others.heal(id));
+    }
+  },
+  raises: 'GroupsDivergent',
+  staysRaised: true,
+});
 
 export const STORIES = {
   'replacements fail': { size: 2, begin: withoutSuccessor('terminate') },
@@ -99,6 +118,8 @@ export const STORIES = {
     },
     raises: 'GroupsDivergent',
   },
+  'a member keeps failing': flapping(4),
+  'a member fails three times': flapping(3),
   'Step Functions has an outage': {
     size: 2,
     begin: ({ world, release }) => {

@@ -12,11 +12,15 @@ export const flapping = (situation: Situation): Problem | undefined => {
     .filter(({ member }) => isFlapping(member, timeoutMs, now))
     .map(({ member }) => member);
   if (first?.failures === undefined) return undefined;
-  const { count, downMs } = first.failures;
+  const { since, count, downMs } = first.failures;
   const why = `${first.id} has failed and recovered ${count} times, and was down for ${Math.round(downMs / 60_000)} minutes in total`;
   if (others.length === 0) {
     const isNeeded = revision.quorum !== undefined && !canLoseMember(revision.quorum);
-    const cause = { kind: 'member-flapping', ...(isNeeded && { offers: 'nothing' as const }) } as const;
+    const cause = {
+      kind: 'member-flapping',
+      since,
+      ...(isNeeded && { offers: 'nothing' as const }),
+    } as const;
     return { name: 'flapping', why, instance: first.id, cause };
   }
   const sharesLoad = spec.allocation.kind === 'size' && revision.quorum === undefined;
@@ -28,6 +32,7 @@ export const flapping = (situation: Situation): Problem | undefined => {
     )}`,
     cause: {
       kind: 'members-flapping',
+      since,
       ...(sharesLoad && { key: spec.scaling ? 'Scaling.Min' : 'Allocation.Size' }),
     },
   };
