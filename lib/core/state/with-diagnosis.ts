@@ -6,9 +6,12 @@ const OF_ROLLOUT: readonly ProblemName[] = ['rollout failed', 'rollout stuck', '
 
 /** Adds what the last pass found out about the rollout and about a rollback. A rollback that is known to fail is not offered. */
 export const withDiagnosis = (
-  problem: Problem,
-  { rolloutCause, rollbackCheck, failedImage, toKeep }: StatusReport,
+  given: Problem,
+  { rolloutCause, rollbackCheck, failedImage, toKeep, breakerRollback }: StatusReport,
 ): Problem => {
+  const to = given.name === 'breaker open' ? breakerRollback : undefined;
+  const problem: Problem =
+    to === undefined ? given : { ...given, canRollBack: true, ...(to !== 'default' && { rollBackTo: to }) };
   const because: Cause | undefined = OF_ROLLOUT.includes(problem.name) ? rolloutCause : undefined;
   const isOfImage = failedImage !== undefined && ['rollout failed', 'rolled back'].includes(problem.name);
   const withImage = isOfImage

@@ -10,6 +10,7 @@ import { candidatesOf } from '../../../core/revision/candidate.js';
 import { checkedKey } from '../../../core/revision/checked-revision.js';
 import { rollbackTarget } from '../../../core/revision/rollback-target.js';
 import { revisionToKeep } from '../../../core/revision/running-revision.js';
+import { beforeSuspectRelease, SUSPECT_FOR_MS } from '../../../core/revision/suspect-release.js';
 import { openOrderCause } from '../orders/open-errors.js';
 import type { PassState } from '../pass-state.js';
 import { checkRollback } from './check-rollback.js';
@@ -37,13 +38,10 @@ export const diagnose = async (state: PassState, problem: Problem): Promise<Prob
   };
 };
 
-const RECENT_ROLLOUT_MS = 6 * 3_600_000;
-
-/** A release whose instances fail some minutes after their boot has converged, and is suspect nevertheless. */
 const followsRollout = ({ group }: PassState, { kind, since = 0 }: Cause): boolean =>
   kind === 'failing-young' &&
   group.rollout?.isRollback === false &&
-  since < (group.rollout.endedAt ?? since) + RECENT_ROLLOUT_MS &&
+  since < (group.rollout.endedAt ?? since) + SUSPECT_FOR_MS &&
   !('why' in rollbackTarget(group));
 
 /** The causes whose steps include a rollback. */
@@ -76,13 +74,16 @@ export const diagnoseRollout = async (
   { rollout }: GroupStatus,
   diagnosed: readonly Problem[],
   now: Instant,
-): Promise<Pick<GroupStatus, 'rolloutCause' | 'rollbackCheck' | 'toKeep'>> => {
+): Promise<Pick<GroupStatus, 'rolloutCause' | 'rollbackCheck' | 'toKeep' | 'breakerRollback'>> => {
   if (state.group.watch !== 'watched') return {};
   const problem = rollout?.problem;
   const specific = problem && (await causeOfRollout(state, problem, now));
   const offering = [...diagnosed, ...(problem ? [problem] : [])].filter(({ canRollBack }) => canRollBack);
   const causes = [...offering.map(causeOf), ...(specific ? [specific] : [])];
-  const rollbackCheck = offering.length === 0 ? undefined : await checkRollback(state, causes, now);
+  const { openSince } = state.group.breaker;
+  const suspect = openSince === undefined ? undefined : beforeSuspectRelease(state.group, openSince);
+  const target = offering.length > 0 ? rollbackTarget(state.group) : suspect?.target;
+  const rollbackCheck = target && (await checkRollback(state, target, causes, now));
   // Instances of two revisions that never become healthy share a cause.
   const { failures = 0, cause } = state.group.fallbackBackoff ?? {};
   const isShared = problem?.name === 'rollout failed' && failures > 0 && cause?.kind === 'never-healthy';
@@ -90,6 +91,7 @@ export const diagnoseRollout = async (
   const toKeep = revisionToKeep(state.group, state.revision, state.records);
   return {
     ...(toKeep && { toKeep }),
+    ...(suspect && { breakerRollback: suspect.isNamed ? suspect.target.number : 'default' }),
     ...(rolloutCause && { rolloutCause }),
     ...(rollbackCheck && { rollbackCheck }),
   };

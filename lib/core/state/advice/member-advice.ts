@@ -51,6 +51,7 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
   // `retryAt`: stand-ins work, and the next repair passes the breaker then.
   'many-failures': (it) => [
     unhealthy(it),
+    rollBack(it),
     it.retryAt !== undefined &&
       it.retryAt > it.now &&
       wait('repair continues by itself if the stand-ins stay healthy', it.retryAt),
