@@ -3,6 +3,7 @@ import type { Json } from '../../lib/core/base/json.js';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import type { GroupCause } from '../../lib/core/problem/cause.js';
 import { cattle, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
+import { stackResource } from '../support/scenario/scenario-stack.js';
 import { denyTags } from '../support/tag-policy.js';
 import type { World } from '../support/world.js';
 import { holdfast, untilReported } from './operator.js';
@@ -17,6 +18,21 @@ const withVolume = (ImageId: string, VolumeSize = 10) =>
     run: { ImageId },
     instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize } } } },
   });
+
+/** A retained resource sends no Delete, so it stays on record. */
+const retainedAndDeleted = (OnDelete: string, shows: string): Ec2Story => ({
+  begin: async (world) => {
+    await stackResource(world, 'Old/App', web(), { Wait: 'true' })('Create');
+    const moved = stackResource(world, 'New/App', web(), { OnDelete });
+    await moved('Create');
+    await moved('Delete');
+    return {};
+  },
+  shows,
+  isNotice: true,
+  staysConverged: true,
+  steps: [`group watch ${ID}`],
+});
 
 const LOAD = { namespace: 'App', metric: 'Sessions', dimensions: {} };
 const Track = [{ Metric: { Namespace: 'App', Name: 'Sessions', Stat: 'Sum' }, PerInstance: 100 }];
@@ -280,6 +296,8 @@ export const GROUP_STORIES: Stories<GroupCause> = {
     staysConverged: true,
     steps: ['account file'],
   },
+  'destroy-skipped': retainedAndDeleted('destroy', `holdfast group destroy ${ID}`),
+  'unwatch-skipped': retainedAndDeleted('free', `holdfast group unwatch ${ID}`),
   'not-observed': {
     group: web(),
     begin: async (world) => {

@@ -34,6 +34,36 @@ const db = (Ebs: JsonObject = {}) =>
   pets('db', ['a'], { instance: { Volumes: { data: { Mount: '/srv', Ebs: { VolumeSize: 100, ...Ebs } } } } });
 
 describe('a moved construct', () => {
+  scenario(
+    'is reported as left running until any kind of commit',
+    async (world) => {
+      const isReported = async () => {
+        await world.advance(90);
+        return /left running/i.test((await status(world)).text);
+      };
+      const merge = () => world.api('Group.CommitGroups', { Specs: [WEB], OnlyChanged: true });
+      const owner = stackResource(world, 'Shop/Web', WEB);
+      await owner('Create');
+      await merge();
+      for (const commit of [
+        merge,
+        () => world.commit(WEB),
+        () => world.upload('groups/web.json', JSON.stringify(WEB)),
+        () => owner('Update', { timeoutSeconds: 960 }),
+        () => stackResource(world, 'Third/Web', WEB)('Create'),
+      ]) {
+        const other = stackResource(world, 'Other/Web', WEB);
+        await other('Create');
+        await other('Delete');
+        await scale(world, 2);
+        expect(await isReported()).toBe(true);
+        await commit();
+        expect(await isReported(), String(commit)).toBe(false);
+      }
+    },
+    ALONE,
+  );
+
   for (const OnDelete of ['destroy', 'free'])
     scenario(
       `keeps its group and a scale, until the last resource is deleted with ${OnDelete}`,

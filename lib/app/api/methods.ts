@@ -38,7 +38,9 @@ export const METHODS: Handlers = {
   'Group.Update': commitSpec,
   'Group.Watch': watch,
   'Group.Unwatch': async (runtime, asked) =>
-    (await isKeptAfterDelete(runtime, asked)) ? { ID: asked.ID, Kept: true } : unwatch(runtime, asked),
+    (await isKeptAfterDelete(runtime, asked, 'unwatch'))
+      ? { ID: asked.ID, Kept: true }
+      : unwatch(runtime, asked),
   'Group.FreeGroup': unwatch,
   'Group.Inspect': inspect,
   'Group.InspectGroups': inspectAll,
@@ -52,7 +54,7 @@ export const METHODS: Handlers = {
   'Group.LoadHistory': loadHistory,
   'Group.SetSize': setSize,
   'Group.Destroy': async (runtime, asked) =>
-    (await isKeptAfterDelete(runtime, asked))
+    (await isKeptAfterDelete(runtime, asked, 'destroy'))
       ? { ID: asked.ID, Instances: 0, Kept: true }
       : destroyGroup(runtime, asked),
   'Group.StopUpdate': stopUpdate,

@@ -16,6 +16,7 @@ import {
 import type { Revision } from '../../core/spec/group-spec.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
 import type { Committed, Params, SpecDocument } from '../api-types.js';
+import { claimed } from '../commit/acknowledge.js';
 import { basedOn, onLatestRevision } from '../commit/basis.js';
 import { answerTo, commitGroups } from '../commit/commit-groups.js';
 import type { Origin } from '../commit/origin.js';
@@ -55,6 +56,7 @@ export const commitGroup = async (runtime: Runtime, { Stack, ...params }: Reques
       return {
         ...(stackUpdates[0]?.version !== version && { stackUpdates: withStackUpdate(stackUpdates, update) }),
         ...declaredBy(current, declaration),
+        ...claimed(current),
       };
     });
   const first = request && group?.stackResources?.find((it) => it.request === request);

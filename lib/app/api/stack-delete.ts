@@ -17,6 +17,7 @@ const STILL_DECLARED =
 export const isKeptAfterDelete = async (
   runtime: Runtime,
   { ID, Stack, Pretend }: Request,
+  skippedDelete: 'destroy' | 'unwatch',
 ): Promise<boolean> =>
   Stack !== undefined &&
   command<boolean>(runtime, {
@@ -30,7 +31,7 @@ export const isKeptAfterDelete = async (
       if (Keeps) return { answer: true, change };
       if (record.watch === 'destroying') return { answer: false };
       if (declaring(stackResources).length > 0)
-        return { answer: true, change, event: ['group.kept', STILL_DECLARED] };
+        return { answer: true, change: { ...change, skippedDelete }, event: ['group.kept', STILL_DECLARED] };
       return { answer: false, ...(record.watch !== 'watched' && { change }) };
     },
   });

@@ -8,7 +8,12 @@ import type { Proposal } from './propose-commit.js';
 /** Ends the reports that a commit answers, even if it changes no spec. */
 export const acknowledgedBy = (proposal: Proposal): GroupChange => ({
   ...(takesBackFailure(proposal) && { acknowledged: proposal.record?.rollout?.number }),
+  ...((proposal.origin.name === 'api' || proposal.origin.upload) && claimed(proposal.record)),
 });
+
+/** A commit shows that the group is still wanted after a resource's Delete. A scale or a `Refresh` may be automatic, and does not. */
+export const claimed = (record: GroupRecord | undefined): GroupChange =>
+  record?.skippedDelete === undefined ? {} : { skippedDelete: undefined };
 
 /**
  * Whether a document changes from the config that failed to the one that an automatic rollback has restored. After a failed `Refresh`, restart or edit, the

@@ -10,6 +10,7 @@ import type { Committed } from '../api-types.js';
 import { requireOwnGroup } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
+import { claimed } from './acknowledge.js';
 import { documentFields } from './commit-change.js';
 import { answerTo, commitGroups } from './commit-groups.js';
 import { type CommitRequest, requestFor } from './commit-request.js';
@@ -105,6 +106,7 @@ const recordSkipped = async (
       written,
       at,
     ),
+    ...claimed(record),
     ...signedAtOf(record, origin),
   };
   try {
@@ -121,7 +123,8 @@ const recordSkipped = async (
 };
 
 /** Signatures order signed uploads. Any other upload stores its sequencer, so that a slow older version cannot follow it. */
-const isRecorded = ({ record: { applied }, origin }: Skipped): boolean => {
+const isRecorded = ({ record: { applied, skippedDelete }, origin }: Skipped): boolean => {
+  if (skippedDelete !== undefined) return false;
   const { mark, upload } = origin;
   if (upload !== undefined && newestSignature(origin) === undefined) return false;
   return (

@@ -66,6 +66,7 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   restored: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   acknowledged: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   stackResources: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
+  skippedDelete: { writer: 'command', unwatch: 'reset', destroy: 'reset' },
   stackUpdates: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   held: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
 

@@ -227,6 +227,8 @@ export interface GroupRecord extends UnwatchMemory {
   readonly stackUpdates?: readonly StackUpdate[];
   /** The CloudFormation resources that declare the group; absent if they are unknown. */
   readonly stackResources?: readonly StackResource[];
+  /** The command that a resource's Delete has skipped because of another resource. A commit clears it. */
+  readonly skippedDelete?: 'destroy' | 'unwatch';
   /** The last 16 answers by request id. */
   readonly answers: readonly { readonly requestId: string; readonly answer: Json }[];
 

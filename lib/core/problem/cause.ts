@@ -121,6 +121,8 @@ export type GroupCause =
   | 'rules-without-data'
   | 'at-maximum'
   | 'differs-from-file'
+  | 'destroy-skipped'
+  | 'unwatch-skipped'
   | 'not-observed'
   | 'ec2-unavailable'
   /** EC2 refuses the sweep's read. */

@@ -65,6 +65,7 @@ export const reportProblems = async (
       tagsProblem(state, now),
       repairPending(state, now),
       await fileDrift(state),
+      leftRunning(state),
       status.converged ? majorityInOneZone(state, now) : undefined,
     );
   const { breakerOverrideUntil: overriddenUntil = 0 } = state.group;
@@ -138,6 +139,13 @@ const unendedShortage = (
   lacksTurn && revision === group.status.revision && instances <= group.status.instances
     ? findingOf(group.status, 'no capacity')
     : undefined;
+
+const leftRunning = ({ group: { skippedDelete } }: PassState): Problem | undefined =>
+  skippedDelete && {
+    name: 'left running',
+    why: `a deleted CloudFormation resource did not ${skippedDelete} the group, because another one may declare it; that is normal after a move`,
+    cause: { kind: `${skippedDelete}-skipped` },
+  };
 
 const throttled = ({ runtime }: PassState, answer: string | undefined): Problem | undefined => {
   if (answer === undefined) return undefined;

@@ -8,9 +8,11 @@ import {
   events,
   type Incident,
   inspect,
+  losing,
   repairAgent,
   resumeRollout,
   rollBack,
+  run,
   type Step,
   terminate,
   thaw,
@@ -40,6 +42,9 @@ const aroundResume = (steps: readonly Step[], resume: Step): readonly Step[] => 
     ? [...outside, resume, ...commits]
     : [...commits, ...outside, resume];
 };
+
+const keepGroup = ({ group }: Incident) =>
+  run(`group watch ${group}`, 'keeps the group as it is and clears this notice, like any commit');
 
 export const GROUP_ADVICE: Advice<GroupCause> = {
   frozen: ({ group, kept }) => [thaw(group, kept?.freeze)],
@@ -139,6 +144,18 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
       'file',
       'copy them into the file, or add "Allow": ["overwrite"] to discard them; then upload it, or commit it with --changed',
     ),
+  ],
+  'destroy-skipped': (it) => [
+    keepGroup(it),
+    losing(
+      run(`group destroy ${it.group}`, 'terminates its instances'),
+      'no stack declares the group',
+      'their data outside Volumes',
+    ),
+  ],
+  'unwatch-skipped': (it) => [
+    keepGroup(it),
+    run(`group unwatch ${it.group}`, 'stops managing its instances, if no stack declares the group'),
   ],
   'not-observed': () => [
     inspect('doctor', 'checks the control plane and its account'),
