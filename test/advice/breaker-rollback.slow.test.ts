@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
-import { ALIAS, publish } from '../scenario/stories/refresh.js';
 import { scenario } from '../support/scenario/scenario.js';
+import { ALIAS, publish } from '../support/scenario/scenario-images.js';
 import { spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 import { holdfast, untilReported } from './operator.js';

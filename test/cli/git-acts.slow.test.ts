@@ -1,8 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import { holdfast } from '../advice/operator.js';
-import { ALIAS, publish } from '../scenario/stories/refresh.js';
 import { scenario } from '../support/scenario/scenario.js';
+import { ALIAS, publish } from '../support/scenario/scenario-images.js';
 import { cattle } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
 import type { World } from '../support/world.js';

@@ -20,7 +20,7 @@ for (const cancelled of POINTS)
   describe(`a request that is cancelled ${cancelled}`, () => {
     for (const stack of [BACK, { status: 'DELETE_IN_PROGRESS' }])
       scenario(
-        `leaves no new group, and the next deployment owns its own (${Object.keys(stack)})`,
+        `leaves no new group, and the next deployment owns its own ${stack === BACK ? 'after a rollback' : 'after a deletion'}`,
         async (world) => {
           const web = stackResource(world, 'Shop/Web', WEB, WAIT);
           const { PhysicalResourceId } = await web('Create', { cancelled });
