@@ -13,7 +13,7 @@ export const DEFAULTS = {
     AllowQuorumLoss: false,
     Strategy: 'rolling',
   },
-  Repair: { Enabled: true, Grace: '10m', MaxUnhealthy: '20%' },
+  Repair: { Enabled: true, Grace: '10m', MaxUnhealthy: '20%', Rebalance: false },
   Properties: { Ephemeral: false, Protect: false, Alarm: false },
   BeforeService: { Timeout: '10m', OnTimeout: 'fail' },
   BeforeEnd: { Timeout: '5m', OnFailure: 'terminate' },

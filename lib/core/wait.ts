@@ -81,6 +81,7 @@ export type RemovalCause =
   | 'fix'
   | 'surplus'
   | 'spot-exchange'
+  | 'rebalance'
   | 'warm';
 
 export interface Work {

@@ -17,6 +17,7 @@ const CAUSE_WORDS: Readonly<Record<StoredWait['cause'], string>> = {
   fix: 'unhealthy and outdated',
   surplus: 'surplus',
   'spot-exchange': 'Spot rebalance or split',
+  rebalance: 'uneven zones',
   warm: 'warm pool',
   missing: '',
   ordered: '',

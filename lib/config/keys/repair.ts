@@ -3,7 +3,7 @@ import type { Allocation, Repair } from '../../core/spec/group-spec.js';
 import type { Mistake } from '../../core/text/schema-issues.js';
 import { DEFAULTS } from '../default-values.js';
 import { amountSchema, durationSchema, durationSeconds, parseAmount } from '../values.js';
-import type { KeyRules } from './key-rules.js';
+import type { GroupFacts, KeyRules } from './key-rules.js';
 
 export const repair = z
   .strictObject({
@@ -46,6 +46,15 @@ export const repair = z
         examples: [true],
       })
       .optional(),
+    Rebalance: z
+      .boolean()
+      .meta({
+        description:
+          'Replaces healthy cattle, one at a time, while a usable zone has at least two members fewer than another',
+        default: DEFAULTS.Repair.Rebalance,
+        examples: [true],
+      })
+      .optional(),
   })
   .meta({
     description: 'How missing and unhealthy instances are replaced',
@@ -62,6 +71,7 @@ export const toRepair = (repair: RepairProperties): Repair => ({
     unhealthyTimeoutSeconds: durationSeconds(repair.UnhealthyTimeout),
   }),
   ...(repair.LaunchFirst !== undefined && { launchFirst: repair.LaunchFirst }),
+  ...(repair.Rebalance && { rebalance: true }),
 });
 
 const repairMistakes = (repair: RepairProperties, allocation: Allocation | undefined): readonly Mistake[] =>
@@ -74,9 +84,27 @@ const repairMistakes = (repair: RepairProperties, allocation: Allocation | undef
       ]
     : [];
 
+const rebalanceMistakes = (
+  { Rebalance, Enabled }: RepairProperties,
+  { allocation, hasQuorum }: GroupFacts,
+  isEphemeral: boolean,
+): readonly Mistake[] => {
+  const why =
+    (allocation?.kind === 'logicalIds' && 'for a group with LogicalIDs: no identity can run twice') ||
+    (hasQuorum && 'where members form a quorum: move one with holdfast group destroy-instance') ||
+    (isEphemeral && 'with Ephemeral: a move could terminate a busy runner') ||
+    (Enabled === false && 'while Repair.Enabled is false: a move replaces instances');
+  return Rebalance && why ? [{ path: ['Repair', 'Rebalance'], message: `must be false ${why}` }] : [];
+};
+
 export const repairRules: KeyRules = {
   mistakes: (properties, group) => {
     const { data } = repair.safeParse(properties.Repair);
-    return data === undefined ? [] : repairMistakes(data, group.allocation);
+    return data === undefined
+      ? []
+      : [
+          ...repairMistakes(data, group.allocation),
+          ...rebalanceMistakes(data, group, properties.Ephemeral === true),
+        ];
   },
 };

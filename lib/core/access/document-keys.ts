@@ -90,7 +90,7 @@ export const DOCUMENT_KEYS: Readonly<Record<KeyKind, readonly string[]>> = {
       '',
       'Allocation.Size Ephemeral ScaleInTimeout Lifetime Refresh ImagesFrom.Healthy Encryption Protect Alarm Allow',
     ),
-    ...under('Repair', 'Enabled Grace UnhealthyTimeout MaxUnhealthy LaunchFirst'),
+    ...under('Repair', 'Enabled Grace UnhealthyTimeout MaxUnhealthy LaunchFirst Rebalance'),
     ...under('Scaling', 'Min Max Short Fallback Every Rules.Change Rules.Cooldown'),
     ...under('Scaling.Track', 'Metric.Stat Metric.WhenMissing CPU PerInstance RequestsPerMinute'),
     ...under('Scaling.ScaleIn', 'Enabled After Most'),

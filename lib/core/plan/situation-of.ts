@@ -20,6 +20,7 @@ import { withReclaimedBoots } from './spot/reclaimed-boots.js';
 import { withStandIns } from './stand-ins/assign-stand-ins.js';
 import { NO_STAND_INS } from './stand-ins/stand-in-state.js';
 import { failingZoneOf } from './zones/failing-zone.js';
+import { withMove } from './zones/rebalance.js';
 import { zonesLeft } from './zones/zones-left.js';
 
 /** Computes the input of all parts of a plan, once, after the rollout has been advanced. */
@@ -103,7 +104,7 @@ export const situationOf = (
     now,
     warm: given.warm,
   });
-  const situation = withStandIns(base);
+  const situation = withMove(withStandIns(base));
   const churn = churnOf(situation);
   return withGrowth(churn === undefined ? situation : { ...situation, churn }, before);
 };

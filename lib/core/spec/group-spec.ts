@@ -37,6 +37,8 @@ export interface Repair {
   readonly maxUnhealthy: Amount;
   /** `true`: a repair waits for a healthy stand-in. `false`: a failed member gets none. Absent: it gets one, which no repair waits for. */
   readonly launchFirst?: boolean;
+  /** Healthy members move until the zones are even. */
+  readonly rebalance?: true;
 }
 
 /** How a change of config is rolled out. Parsed whole; acted on by the rolling update. */

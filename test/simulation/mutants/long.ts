@@ -16,6 +16,15 @@ const UNPREFERRED: readonly Edit[] = [
 
 export const LONG_MUTANTS: readonly Mutant[] = [
   {
+    name: 'move a member without Repair.Rebalance',
+    file: 'lib/core/plan/zones/rebalance.ts',
+    find: 'if (!situation.spec.repair.rebalance) return [];',
+    replace: '',
+    rule: 'ceiling',
+    series: 'long',
+    story: 'a-zone-stays-empty-after-an-evacuation',
+  },
+  {
     name: 'terminate the healthy stand-in of an exchange as surplus',
     ...UNFINISHED,
     also: UNPREFERRED,

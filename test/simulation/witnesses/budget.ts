@@ -47,8 +47,9 @@ export const allowanceOf = (properties: Json, rolled = Number.POSITIVE_INFINITY)
   const size = Math.min(declared, rolled);
   const surge = places === undefined ? share(Updating?.MaxSurge, declared, 0, Math.ceil) : 0;
   const unavailable = share(Updating?.MaxUnavailable, size, 1, Math.floor);
-  // A stand-in from the other market runs beside the member that it replaces.
-  const first = places === undefined && (Repair?.LaunchFirst || Spot !== undefined) ? 1 : 0;
+  // A stand-in from the other market or an emptier zone runs beside the member that it replaces.
+  const first =
+    places === undefined && (Repair?.LaunchFirst || Repair?.Rebalance || Spot !== undefined) ? 1 : 0;
   return {
     size: declared,
     largest: declared,

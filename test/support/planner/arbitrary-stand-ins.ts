@@ -29,11 +29,16 @@ export const crowdedOf = (seed: number): Situated => {
   const update = pick('none', 'none', 'rolling', 'rolling', 'opportunistic');
   const spot = oneIn(2);
   const maxSurge = pick(0, 1, 1, 2);
+  const rebalance = seed % 4 === 0;
   const plain = revisionOf({
     size,
     pools: ZONES,
     hash: update === 'none' ? V1 : V2,
-    repair: { launchFirst: pick(maxSurge > 0, undefined, undefined), maxUnhealthy: count(pick(1, 3)) },
+    repair: {
+      launchFirst: pick(maxSurge > 0, undefined, undefined),
+      maxUnhealthy: count(pick(1, 3)),
+      ...(rebalance && { rebalance }),
+    },
     updating: {
       maxSurge: count(maxSurge),
       maxUnavailable: count(maxSurge > 0 ? pick(0, 1) : 1),
@@ -48,7 +53,8 @@ export const crowdedOf = (seed: number): Situated => {
   const members = Array.from({ length: size + pick(0, 0, 0, 1) }, (_, at): InstanceRecord => {
     const id = `i-${at}`;
     const change: Change = {
-      ...ZONES[at % 3],
+      ...ZONES[rebalance ? (at < size ? at % 2 : 2) : at % 3],
+      ...(rebalance && at === size && { standIn: 'probe' }),
       configHash: update !== 'none' && oneIn(3) ? V2 : V1,
       ...(spot && !oneIn(3) && { spot: true }),
       ...(oneIn(25) && { untagged: true }),

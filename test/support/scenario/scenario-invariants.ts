@@ -115,7 +115,7 @@ async function checkRollouts(plane: Plane, { id, rollout }: GroupRecord): Promis
     ).toContain(number);
 }
 
-/** How many may live at once, from when: the declared size, one more with LaunchFirst or Spot, and the surge of a rollout. */
+/** How many may live at once, from when: the declared size, one more with LaunchFirst, Rebalance or Spot, and the surge of a rollout. */
 async function ceilings(plane: Plane, id: string): Promise<readonly Declared[]> {
   const group = await plane.store.read(groupId(id));
   const declared: Declared[] = [];
@@ -124,7 +124,7 @@ async function ceilings(plane: Plane, id: string): Promise<readonly Declared[]> 
     const spec = Object(await plane.store.spec(groupId(id), specHash));
     const { Allocation, Flavor, Instance, Repair, Scaling, Spot, Updating, Warm } = Object(spec.properties);
     const size = mostOf(Scaling) ?? Allocation?.Size ?? Allocation?.LogicalIDs?.length ?? 0;
-    const first = Repair?.LaunchFirst || (Spot && Allocation?.Size) ? 1 : 0;
+    const first = Repair?.LaunchFirst || Repair?.Rebalance || (Spot && Allocation?.Size) ? 1 : 0;
     const surge = Math.max(surgeOf(Updating?.MaxSurge, size), first);
     const keepsData = Instance?.Properties?.Volumes && /etcd|zookeeper|mysql|cluster/.test(Flavor?.Plugin);
     declared.push({

@@ -92,7 +92,11 @@ export const poolChooser = (
   const place = (revision: Revision, pools: readonly Pool[], count: number): readonly Chosen[] => {
     // The Spot share is not part of the config hash, so the declared share also applies to launches from an earlier revision.
     const spot = revision.spec.spot && (situation.spec.spot ?? revision.spec.spot);
-    return spot === undefined ? spreadEvenly(revision, pools, count) : mixed(spot, revision, pools, count);
+    // The pools of a move name its market.
+    const market = pools[0]?.market;
+    return spot === undefined || market !== undefined
+      ? spreadEvenly(revision, pools, count, market)
+      : mixed(spot, revision, pools, count);
   };
 
   return {

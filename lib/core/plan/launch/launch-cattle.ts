@@ -10,6 +10,7 @@ import { onOrder, type PartialPlan, type Situation, sizeOf } from '../situation.
 import { interruptionNote } from '../spot/interruptions.js';
 import { isProbing, revisionToProbe } from '../stand-ins/probe.js';
 import { whyNoProbe } from '../stand-ins/yield-quota.js';
+import { nextMove } from '../zones/next-move.js';
 import { type PoolChooser, poolChooser } from './choose-pools.js';
 import { growthToLaunch } from './growth.js';
 import { unproved, whyMissing } from './last-ended.js';
@@ -215,7 +216,7 @@ const launchNote = (
     ({ cause, kept, exists }) => !kept || (!exists && admitted.some(({ purpose }) => purpose === cause)),
   );
   if (first === undefined) return interruptionNote(situation) ?? whyMissing(situation);
-  if (first.cause === 'spot-exchange') return ` ${first.note}`;
+  if (first.cause === 'spot-exchange' || first.cause === 'rebalance') return ` ${first.note}`;
   return `; ${noted.filter(({ cause }) => cause === first.cause).length} ${first.note}`;
 };
 
@@ -223,6 +224,10 @@ const poolsOf = (
   situation: Situation,
   { revision: { pools }, row }: Sourced,
 ): Readonly<Record<'preferred' | 'allowed', readonly Pool[]>> => {
+  if (row.subnets === 'emptier') {
+    const allowed = nextMove(situation)?.pools ?? [];
+    return { preferred: allowed, allowed };
+  }
   if (row.subnets === 'answering') {
     const answering = situation.members.filter(isUnreached).map(subnetsForStandIns(situation));
     const allowed = pools.filter(({ subnet = '' }) => answering.some((subnets) => subnets.has(subnet)));
@@ -260,9 +265,9 @@ const launchFrom = (
   const chosen = first.length > 0 || preferred === allowed ? first : choose(allowed);
   const missing = source.count - total(chosen);
   const isProbe = source.row.pace === 'probe' && isProbing(situation, source.revision);
-  const yielded = isProbe && chosen[0] && whyNoProbe(situation, source.revision, chosen[0].pool);
-  if (yielded) return { actions: [], waits: [launchWait(source.count, yielded)] };
   const standIn = isProbe ? 'probe' : source.row.standIn;
+  const yielded = standIn === 'probe' && chosen[0] && whyNoProbe(situation, source.revision, chosen[0].pool);
+  if (yielded) return { actions: [], waits: [launchWait(source.count, yielded)] };
   const actions = chosen.flatMap(({ pool, count: share, note, spotFull }) =>
     chunks(share, source.revision.pins.capabilities === undefined ? MAX_PER_ORDER : 1).map(
       (chunk): Action => ({

@@ -1,5 +1,6 @@
 /** Every reason to launch cattle, in the order in which a plan serves them. docs/internals/protocol/replacement.md has the same table. */
 
+import type { StandInKind } from '../../member/stand-in.js';
 import { isHeld } from '../../rollout.js';
 import { isReplacing } from '../remove/rollout-removals.js';
 import type { Replacement } from '../replacements.js';
@@ -19,12 +20,12 @@ export interface LaunchRow {
   readonly room: 'surge' | 'drained' | 'beyond';
   readonly pace: LaunchPace;
   /** The instances are recorded as stand-ins, because their members are kept. */
-  readonly standIn?: 'early' | 'usual';
+  readonly standIn?: StandInKind;
   /**
    * `answering`: only those where the member's config answers. `all`: a silent subnet is as good as any, since avoiding it could change
-   * the market. By default it is the last resort.
+   * the market. `emptier`: only those of the next move. By default it is the last resort.
    */
-  readonly subnets?: 'answering' | 'all';
+  readonly subnets?: 'answering' | 'all' | 'emptier';
 }
 
 export const LAUNCH_CAUSES = {
@@ -40,6 +41,7 @@ export const LAUNCH_CAUSES = {
   'launch-first': { steady: 'waiting', room: 'drained', pace: 'usual' },
   surge: { steady: 'held', room: 'surge', pace: 'usual' },
   'spot-exchange': { steady: 'held', room: 'beyond', pace: 'usual', subnets: 'all' },
+  rebalance: { steady: 'held', room: 'beyond', pace: 'usual', subnets: 'emptier', standIn: 'probe' },
 } as const satisfies Record<string, LaunchRow>;
 
 export type LaunchPurpose = keyof typeof LAUNCH_CAUSES;

@@ -48,6 +48,11 @@ export const recordRefusal = (
 ): Partial<LaunchMemory> => {
   const { why, reason, order, revision } = refused;
   const adding = (hold: LaunchHold) => ({ noRoom: withHolds(group.noRoom, [hold], now) });
+  // No place waits for a move, so any refusal only closes its pool. The hold makes the next move wait.
+  const isMove =
+    revision?.spec.repair.rebalance && order.standIn === 'probe' && group.breaker.openSince === undefined;
+  if (isMove && why !== 'no-quota')
+    return adding(capacityHold({ ...refused, order: { ...order, standIn: undefined } }, members, now));
   if (why === 'no-room') return adding(capacityHold(refused, members, now));
   if (revision === undefined) return {};
   if (why === 'no-quota') return adding(quotaHold(refused, revision, members, now));

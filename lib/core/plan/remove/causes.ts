@@ -7,6 +7,7 @@ import { type Situation, sizeOf, staying } from '../situation.js';
 import { dueForAdvice } from '../spot/advice-brake.js';
 import { dueForInterruption } from '../spot/interruptions.js';
 import { dueForExchange, exchangePace } from '../spot/spot-exchange.js';
+import { dueForRebalance, rebalancePace } from '../zones/rebalance.js';
 import { dueForEvacuation, movingText, relocationPace } from './evacuate-zones.js';
 import type { Guard } from './guards.js';
 import { dueForLifetime, lifetimePace } from './lifetime.js';
@@ -62,6 +63,19 @@ const byUser = ({ now }: Situation, entry: Classified, why: string): Due => ({
 });
 
 const NOT_FAILED = { 'the member has not failed': ['rejoin'] } as const;
+
+/** A healthy member is replaced by a stand-in beyond the maximum size. */
+const EXCHANGE = {
+  work: 'replace',
+  standIn: (_, __, { reason }) => (reason === 'budget' ? 'beyond' : undefined),
+  floor: (situation) => ({ least: sizeOf(situation), why: 'its stand-in has to be healthy first' }),
+  exempt: {
+    ...NOT_FAILED,
+    'the stand-in is healthy first': ['zone', 'successor', 'refusal', 'hook', 'launch-check'],
+  },
+  quiet: true,
+  listed: ['quorum', 'retention'],
+} as const satisfies Partial<CauseRow>;
 
 const OUT_OF_SERVICE = {
   'the member is out of service already': [
@@ -254,19 +268,8 @@ export const CAUSES: Readonly<Record<RemovalCause, CauseRow>> = {
     },
     quiet: true,
   },
-  'spot-exchange': {
-    work: 'replace',
-    due: dueForExchange,
-    standIn: (_, __, { reason }) => (reason === 'budget' ? 'beyond' : undefined),
-    floor: (situation) => ({ least: sizeOf(situation), why: 'its stand-in has to be healthy first' }),
-    pace: exchangePace,
-    exempt: {
-      ...NOT_FAILED,
-      'the stand-in is healthy first': ['zone', 'successor', 'refusal', 'hook', 'launch-check'],
-    },
-    quiet: true,
-    listed: ['quorum', 'retention'],
-  },
+  'spot-exchange': { ...EXCHANGE, due: dueForExchange, pace: exchangePace },
+  rebalance: { ...EXCHANGE, due: dueForRebalance, pace: rebalancePace },
   surplus: {
     work: 'terminate',
     due: dueAsSurplus,

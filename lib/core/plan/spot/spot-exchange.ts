@@ -3,6 +3,7 @@
  * and on-demand is not the declared one. `choose-pools.ts` picks the stand-in's market. Pets cannot run twice, so they are never exchanged.
  */
 
+import { lastChangeAt } from '../../member/apply-health.js';
 import type { Classified } from '../../member/classify.js';
 import { isHeld, isRolling } from '../../rollout.js';
 import type { Market } from '../../spec/group-spec.js';
@@ -83,28 +84,38 @@ const hasStandIn = (situation: Situation, present: readonly Classified[], entry:
     present.length === sizeOf(situation) + 1 &&
     newest !== undefined &&
     !newest.outdated &&
+    newest.bucket !== 'unknown' &&
     (newest.bucket === 'healthy' || (newest.bucket !== 'unhealthy' && !newest.member.everHealthy)) &&
     marketOf(newest) === marketFor(situation, present, entry)
   );
 };
 
+export const ONE_AT_A_TIME = deferred('pace', 'one at a time, while all members are healthy');
+
+/** No launch, termination or replacement is under way, except for this many kept stand-ins. */
+export const isOnlyChange = (
+  situation: Situation,
+  { taken, begun, replacements }: Progress,
+  kept = 0,
+): boolean =>
+  taken.size +
+    begun.size +
+    replacements.size +
+    situation.group.orders.length +
+    situation.zones.leaving.size ===
+    kept && inBucket(situation, 'leaving').length === 0;
+
 /** One exchange at a time, while all other members are healthy and no other replacement is under way. */
 export const exchangePace = (
   situation: Situation,
   [first]: readonly Classified[],
-  { present, taken, begun, replacements }: Progress,
+  progress: Progress,
 ): Pace => {
   const size = sizeOf(situation);
-  const blocker = deferred('pace', 'one at a time, while all members are healthy');
+  const { present } = progress;
+  const blocker = ONE_AT_A_TIME;
   const isSettled =
-    taken.size +
-      begun.size +
-      replacements.size +
-      situation.group.orders.length +
-      situation.zones.leaving.size ===
-      0 &&
-    inBucket(situation, 'leaving').length === 0 &&
-    present.slice(0, size).every(({ bucket }) => bucket === 'healthy');
+    isOnlyChange(situation, progress) && present.slice(0, size).every(({ bucket }) => bucket === 'healthy');
   if (first === undefined || !isSettled) return { most: 0, blocker };
   if (present.length === size) {
     const held = churnPause(situation) ?? whyNotBegun(situation, first, marketFor(situation, present, first));
@@ -115,6 +126,13 @@ export const exchangePace = (
   return { most: Number(mayEnd && hasStandIn(situation, present, first)), blocker };
 };
 
+/** Such an instance is no failed launch, so no back-off would delay the next one. */
+const hasEndedWithoutVerdict = ({ member, graceEndsAt }: Classified): boolean =>
+  member.destroyedByUs &&
+  !member.everHealthy &&
+  !member.failureCounted &&
+  lastChangeAt(member) >= graceEndsAt;
+
 /** Why no stand-in is launched for this member now. */
 const whyNotBegun = (situation: Situation, entry: Classified, to: Market): Blocker | undefined => {
   const { now, group, revision, zones, failingZone } = situation;
@@ -123,6 +141,10 @@ const whyNotBegun = (situation: Situation, entry: Classified, to: Market): Block
     const why = `Spot had insufficient capacity within the last hour: ${full.reason}`;
     return deferred('capacity', why, { until: full.until + WAY_BACK_MS });
   }
+  const unjudged = situation.members.findLast(hasEndedWithoutVerdict)?.member;
+  const retryAt = unjudged && lastChangeAt(unjudged) + WAY_BACK_MS;
+  if (retryAt !== undefined && !isAdvised(entry) && !now.reached(retryAt))
+    return deferred('back-off', `${unjudged?.id} got no verdict from its health checks`, { until: retryAt });
   // A launch falls back to on-demand before it uses an avoided zone.
   const pools = inMarket(revision.pools, to).filter((pool) => failingZone?.isElsewhere?.(pool) ?? true);
   if (openPools(pools, group.noRoom, now, revision).length > 0) return undefined;

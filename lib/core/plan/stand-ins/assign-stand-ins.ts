@@ -37,9 +37,12 @@ export const marksAfter = (
   actions: readonly Action[],
 ): Pick<Plan, 'standInMarks'> => {
   const launches = actions.flatMap((it) => (it.kind === 'launch' && it.standIn ? it : []));
-  if (launches.length + standIns.marks.size === 0) return {};
+  const { move } = standIns;
+  if (launches.length + standIns.marks.size === 0 && move === undefined) return {};
   const marks = new Map(standIns.marks);
   const removed = new Set(actions.flatMap((it) => (it.kind === 'launch' ? [] : it.instance)));
+  // An ordinary takeover could leave the place to a refill in a zone that has just failed.
+  if (move && removed.has(move.entry.member.id)) marks.set(move.standIn.member.id, {});
   const unwell = members.filter(({ bucket }) => bucket !== 'healthy');
   const waiting = unwell.flatMap(({ member }) => {
     const kept = standIns.kept.get(member.id);

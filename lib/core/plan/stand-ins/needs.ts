@@ -5,7 +5,7 @@ import type { StandInCause } from '../../member/stand-in.js';
 import { isUnreached } from '../../member/unreached.js';
 import { isHalted } from '../breaker.js';
 import { subnetsForStandIns } from '../launch/silent-subnets.js';
-import { type Situation, sizeOf } from '../situation.js';
+import { inBucket, type Situation, sizeOf } from '../situation.js';
 import type { Probe } from './stand-in-state.js';
 
 export interface Need {
@@ -34,6 +34,7 @@ export const needsOf = (
     if (failingZone?.replaced.has(member.id))
       return { cause: 'zone-failure', note: `failing in ${failingZone.stored.zone}` };
     if (isUnreached(entry)) {
+      if (isOfExchange(situation, entry)) return undefined;
       subnetsFor ??= subnetsForStandIns(situation);
       const note = `never answered in ${member.subnet}`;
       return subnetsFor(entry).size > 0 ? { cause: 'unreached', note } : undefined;
@@ -47,6 +48,12 @@ export const needsOf = (
     return { cause: isAwaited ? 'repair' : 'failed', note: 'unhealthy' };
   };
 };
+
+/** The group is in full service without this instance, as with the stand-in of a Spot exchange. It is then surplus. */
+const isOfExchange = (situation: Situation, { member }: Classified): boolean =>
+  situation.spec.spot !== undefined &&
+  (member.proving ?? member.hasStandIn) === undefined &&
+  inBucket(situation, 'healthy').filter((it) => it.member.standIn === undefined).length >= sizeOf(situation);
 
 /** A member that was never healthy is a failed launch. Repair frees its place when its grace ends, unless the breaker is open. */
 const hasFailed = ({ breaker }: Situation, { member, bucket, proving, pastGrace }: Classified): boolean =>

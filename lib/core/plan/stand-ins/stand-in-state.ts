@@ -17,6 +17,8 @@ export interface StandIns {
   readonly recovered: readonly Classified[];
   /** The spares that stay although no member claims them. Each is in `kept`, as its own stand-in. */
   readonly held: readonly Classified[];
+  /** The member that moves to the zone of this stand-in, which is in `kept`. */
+  readonly move?: { readonly entry: Classified; readonly standIn: Classified } | undefined;
   /** The marks that differ from the records. */
   readonly marks: ReadonlyMap<InstanceId, StandInMarks>;
   /** Set while the breaker is open in a group whose failed members get stand-ins. */

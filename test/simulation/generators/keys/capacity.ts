@@ -33,3 +33,18 @@ export const zoneScene: SceneOf = (luck) => {
     ],
   };
 };
+
+/** Short evacuations empty a zone, and the group returns to it. */
+export const rebalanceScene: SceneOf = (luck) => ({
+  wanted: {
+    ...cattleOf(luck),
+    kind: 'spread',
+    size: luck.from(3, 6),
+    repair: { Grace: '3m', Rebalance: true },
+    ...(luck.chance(0.3) && { spotShare: { Share: '50%' } }),
+  },
+  pauseSeconds: luck.one([0, 900]),
+  event: () => [
+    [0, { do: 'evacuate', plane: OF.plane, zone: luck.one(['eu-west-1a', 'eu-west-1b']), for: '2m' }],
+  ],
+});

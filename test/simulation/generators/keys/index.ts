@@ -6,7 +6,7 @@ import { lagOf, temperOf } from '../plain.js';
 import { hasQuorum } from '../spec-of.js';
 import type { Action, Step, Story, Wanted } from '../story.js';
 import { withUnhealthyTimeout } from '../unhealthy-timeout.js';
-import { spotScene, zoneScene } from './capacity.js';
+import { rebalanceScene, spotScene, zoneScene } from './capacity.js';
 import { byHandScene, emergencyScene, jointScene, protectScene } from './commands.js';
 import { loadScene, rulesScene } from './loads.js';
 import { gateScene, hookScene, imagesScene, launchScene, volumeScene } from './rollouts.js';
@@ -33,6 +33,7 @@ const SCENES: readonly SceneOf[] = [
   byHandScene,
   jointScene,
   emergencyScene,
+  rebalanceScene,
 ];
 
 const SECOND_MS = 1_000;
@@ -85,7 +86,10 @@ const LONGEST_FAULT_MS = 1_000_000;
 const withSettings = (luck: Dice, scene: Scene): Scene => {
   const { wanted } = scene;
   const keys = { ...wanted.keys, ...(luck.chance(0.15) ? { Alarm: true } : {}) };
-  const repair = { ...wanted.repair, ...(!hasQuorum(wanted) && luck.chance(0.1) ? { Enabled: false } : {}) };
+  const repair = {
+    ...wanted.repair,
+    ...(!hasQuorum(wanted) && !wanted.repair?.Rebalance && luck.chance(0.1) ? { Enabled: false } : {}),
+  };
   return { ...scene, wanted: { ...wanted, keys, repair } };
 };
 

@@ -1,0 +1,92 @@
+/** Which member can move to an emptier zone (docs/internals/protocol/stand-ins.md#moves). */
+
+import type { Instant } from '../../base/ids.js';
+import { lastChangeAt } from '../../member/apply-health.js';
+import type { Classified } from '../../member/classify.js';
+import { stopCause } from '../../member/instance.js';
+import { isAside, isStaying } from '../../member/standing.js';
+import type { Pool } from '../../spec/group-spec.js';
+import { covers } from '../launch/holds.js';
+import { removalOrder } from '../remove/removal-order.js';
+import { type Situation, sizeOf, staying } from '../situation.js';
+import { inMarket, marketOf } from '../spot/spot-markets.js';
+
+/** A zone gets no move for this long after a failure or a refused launch. */
+const RETRY_MS = 3_600_000;
+
+interface Move {
+  readonly entry: Classified;
+  /** The pools for its stand-in, in its market. */
+  readonly pools: readonly Pool[];
+  /** Set while all those pools wait after a failure. */
+  readonly notBefore?: Instant;
+}
+
+/** The members without their stand-ins. */
+export const placedMembers = (situation: Situation): readonly Classified[] =>
+  staying(situation).filter(({ member }) => !situation.standIns.instances.has(member.id));
+
+/** An outdated member would try a new revision in a doubtful zone, and an adoption promises to replace nothing. */
+const mayMove = ({ protection, outdated, adoptedAsIs, member }: Classified): boolean =>
+  protection === undefined && !outdated && !adoptedAsIs && !member.untagged && member.zone !== undefined;
+
+/** The first member of each zone and market that can move, with the pools of the usable zones that have at least two members fewer. */
+export const possibleMoves = (situation: Situation): readonly Move[] => {
+  const { revision, zones, failingZone, spec } = situation;
+  const placed = placedMembers(situation);
+  if (placed.length < sizeOf(situation)) return [];
+  const counts = new Map<string | undefined, number>();
+  const countIn = ({ zone }: Pick<Pool, 'zone'>) => counts.get(zone) ?? 0;
+  for (const { member } of placed) counts.set(member.zone, countIn(member) + 1);
+  const usable = revision.pools.filter(
+    (pool) =>
+      pool.zone !== undefined && !zones.closed.has(pool.zone) && (failingZone?.isElsewhere?.(pool) ?? true),
+  );
+  const fewest = Math.min(...usable.map(countIn));
+  const crowded = placed.filter(({ member }) => countIn(member) >= fewest + 2);
+  const moves = new Map<string, Move>();
+  for (const entry of removalOrder(crowded).filter(mayMove)) {
+    const key = `${entry.member.zone} ${marketOf(entry)}`;
+    if (moves.has(key)) continue;
+    const pools = usable.filter((pool) => countIn(pool) + 2 <= countIn(entry.member));
+    moves.set(key, { entry, pools: spec.spot === undefined ? pools : inMarket(pools, marketOf(entry)) });
+  }
+  return [...moves.values()];
+};
+
+/** The move to begin now, or else the one whose wait ends first. Each pool is judged alone, so a bad zone blocks no other. */
+export const nextMove = (situation: Situation): Move | undefined => {
+  const moves = possibleMoves(situation);
+  if (moves.length === 0) return undefined;
+  const { group, revision, members, now } = situation;
+  const failedAt = new Map<string | undefined, Instant>();
+  for (const { member } of members.filter(hasFailed))
+    failedAt.set(member.zone, Math.max(failedAt.get(member.zone) ?? 0, lastChangeAt(member)));
+  const retryAt = (pool: Pool): Instant =>
+    group.noRoom
+      .filter((hold) => covers(hold, revision, pool))
+      .reduce(
+        (at, { until, failure }) => Math.max(at, until, failure?.at ?? 0),
+        failedAt.get(pool.zone) ?? 0,
+      ) + RETRY_MS;
+  for (const { entry, pools } of moves) {
+    const open = pools.filter((pool) => now.reached(retryAt(pool)));
+    if (open.length > 0) return { entry, pools: open };
+  }
+  return moves
+    .map((move) => ({ ...move, notBefore: Math.min(...move.pools.map(retryAt)) }))
+    .sort((a, b) => a.notBefore - b.notBefore)[0];
+};
+
+/** A drain overwrites an instance's last health. So a stand-in that has ended without taking a place counts, whatever that health is. */
+const hasFailed = (entry: Classified): boolean => {
+  const { member } = entry;
+  if (isStaying(entry) || isAside(entry)) return false;
+  return (
+    member.standIn === 'probe' ||
+    member.failureCounted ||
+    stopCause(member) === 'spot' ||
+    member.leavingBy?.kind === 'interruption' ||
+    (member.health === 'unhealthy' && !member.excused)
+  );
+};
