@@ -39,4 +39,5 @@ groups:
       Repair:
         UnhealthyTimeout: 5m
         MaxUnhealthy: 20%
+        Rebalance: true
       Alarm: true

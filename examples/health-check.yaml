@@ -25,3 +25,4 @@ groups:
             Timeout: 1m
       Repair:
         UnhealthyTimeout: 2m
+        Rebalance: true

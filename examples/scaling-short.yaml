@@ -14,6 +14,7 @@ groups:
       Flavor: { Plugin: vanilla }
       # The group has no headroom, so a rollout launches before it terminates.
       Updating: { MaxUnavailable: 0, MaxSurge: 50% }
+      Repair: { Rebalance: true } # return to a zone after its outage
       Scaling:
         Min: 2
         Max: 40

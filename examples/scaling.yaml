@@ -66,6 +66,7 @@ groups:
           TargetGroupARNs:
             - arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/storefront/73e2d6bc24d8a067
       Flavor: { Plugin: vanilla }
+      Repair: { Rebalance: true } # return to a zone after its outage
       Updating: { MaxUnavailable: 25% }
       Scaling:
         Min: 2

@@ -66,6 +66,7 @@ class Web extends Stack {
           Max: 4,
           Track: [{ TargetGroup: targets.targetGroupArn, RequestsPerMinute: 6000 }],
         },
+        Repair: { Rebalance: true },
         Updating: { MaxSurge: 1, MaxUnavailable: 0, Alarms: [errors.alarmName], OnFailure: 'rollback' },
       },
       wait: true,

@@ -8,6 +8,7 @@ groups:
           RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small }
           Subnets: [subnet-1, subnet-2]
       Flavor: { Plugin: vanilla }
+      Repair: { Rebalance: true }
       Hooks:
         BeforeEnd:
           Timeout: 10m

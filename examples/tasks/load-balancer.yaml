@@ -15,6 +15,7 @@ groups:
         Plugin: vanilla
         Properties:
           Init: ["#!/bin/bash", "until dnf install -y nginx; do sleep 5; done", "systemctl enable --now nginx"]
+      Repair: { Rebalance: true } # return to a zone after its outage
       Updating:
         MaxUnavailable: 0
         MaxSurge: 1

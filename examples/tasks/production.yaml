@@ -19,6 +19,7 @@ groups:
         Properties:
           Init: ["#!/bin/bash", "set -e", "until dnf install -y nginx; do sleep 5; done", "systemctl enable --now nginx"]
           HealthCheck: { HTTP: { Port: 80 } }
+      Repair: { Rebalance: true } # return to a zone after its outage
       Scaling:
         Min: 4
         Max: 20

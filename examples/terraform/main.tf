@@ -30,6 +30,7 @@ module "web" {
         TargetGroupARNs = [aws_lb_target_group.web.arn]
       }
     }
+    Repair = { Rebalance = true }
     Flavor = {
       Plugin = "vanilla"
       Properties = {

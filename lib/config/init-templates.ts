@@ -137,7 +137,7 @@ export const STARTS: Readonly<Record<StartingKind, Start>> = {
         properties: {
           Allocation: { Size: 3 },
           Updating: { MaxUnavailable: '20%', MaxSurge: 1, OnFailure: 'rollback' },
-          Repair: { UnhealthyTimeout: '5m' },
+          Repair: { UnhealthyTimeout: '5m', Rebalance: true },
           Instance: instance('web'),
           Flavor: {
             Plugin: 'vanilla',

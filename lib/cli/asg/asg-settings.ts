@@ -16,6 +16,11 @@ export function settingsOf({ group }: AsgFacts): Carried {
   const { MaxInstanceLifetime: lifetime = 0, DeletionProtection = 'none' } = group;
   const { MinHealthyPercentage: least = -1, MaxHealthyPercentage: most = -1 } = maintenance ?? {};
   const spot = spotOf(group);
+  const rebalances = !group.SuspendedProcesses?.some(({ ProcessName }) => ProcessName === 'AZRebalance');
+  const Repair = {
+    ...(grace >= LEAST_GRACE_SECONDS && repairOf(grace)),
+    ...(rebalances && { Rebalance: true }),
+  };
   const isStuck = least === 100 && most <= 100;
   return {
     keys: set({
@@ -23,7 +28,7 @@ export function settingsOf({ group }: AsgFacts): Carried {
         least < 0 || isStuck
           ? undefined
           : { MaxUnavailable: `${100 - least}%`, MaxSurge: `${Math.max(0, most - 100)}%` },
-      Repair: grace >= LEAST_GRACE_SECONDS ? repairOf(grace) : undefined,
+      Repair: Object.keys(Repair).length > 0 ? Repair : undefined,
       Lifetime: lifetime > 0 ? `${Math.max(1, Math.floor(lifetime / DAY_SECONDS))}d` : undefined,
       Protect: DeletionProtection === 'none' ? undefined : true,
       ...spot.keys,
@@ -61,7 +66,9 @@ const settingsWithoutKey = (group: AutoScalingGroup): readonly Leftover[] => {
   } = group;
   const checks = HealthCheckType.split(',').map((type) => type.trim());
   const policies = TerminationPolicies.filter((policy) => policy !== 'Default');
-  const suspended = SuspendedProcesses.flatMap(({ ProcessName }) => ProcessName ?? []);
+  const suspended = SuspendedProcesses.flatMap(({ ProcessName }) => ProcessName ?? []).filter(
+    (name) => name !== 'AZRebalance',
+  );
   const guarded = Instances.filter(({ ProtectedFromScaleIn }) => ProtectedFromScaleIn).length;
   return leftWhere(
     [

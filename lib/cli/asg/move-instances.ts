@@ -156,8 +156,12 @@ const adopt = async (context: Context, move: Move, batch: readonly string[]): Pr
 /** Omits the keys that would resize the group or terminate instances before all have moved. */
 const commit = async (context: Context, target: Target, spec: SpecDocument, size: number): Promise<void> => {
   const given = isJsonObject(spec.Properties) ? spec.Properties : {};
-  const { Scaling, Spot, Lifetime, Refresh, Warm, ...quiet } = given;
-  const Properties = withAllocation(quiet, { kind: 'size', size });
+  const { Scaling, Spot, Lifetime, Refresh, Warm, Repair, ...quiet } = given;
+  const { Rebalance, ...repair } = isJsonObject(Repair) ? Repair : {};
+  const Properties = withAllocation(
+    { ...quiet, ...(Object.keys(repair).length > 0 && { Repair: repair }) },
+    { kind: 'size', size },
+  );
   await target.call('Group.CommitGroups', {
     Specs: [{ ID: spec.ID, Properties }],
     RequestId: context.world.random.id(),

@@ -33,7 +33,7 @@ const backlog = (Namespace: string, MetricName: string, Name: string, Value: str
   });
 
 describe('asgDocument', () => {
-  it('writes only Allocation, Instance and Flavor for a simple group', () => {
+  it('writes only Allocation, Repair, Instance and Flavor for a simple group', () => {
     expect(translate({ MinSize: 3, MaxSize: 3 })).toMatchObject({
       properties: {
         Allocation: { Size: 3 },
@@ -50,6 +50,7 @@ describe('asgDocument', () => {
     });
     expect(Object.keys(translate({ MinSize: 3, MaxSize: 3 }).properties)).toEqual([
       'Allocation',
+      'Repair',
       'Instance',
       'Flavor',
     ]);
@@ -407,11 +408,18 @@ describe('asgDocument', () => {
     expect(said).toContain(`${Size} wait whatever the size`);
   });
 
+  it('sets Repair.Rebalance unless AZRebalance is suspended', () => {
+    expect(translate({}).properties).toHaveProperty('Repair.Rebalance', true);
+    expect(translate({ SuspendedProcesses: [{ ProcessName: 'AZRebalance' }] }).properties).not.toHaveProperty(
+      'Repair',
+    );
+  });
+
   it('lists every setting that has no Holdfast key', () => {
     const { left } = translate({
       ...{ TargetGroupARNs: [ARN], HealthCheckType: 'EC2,EBS', HealthCheckGracePeriod: 60 },
       ...{ NewInstancesProtectedFromScaleIn: true, TerminationPolicies: ['OldestInstance'] },
-      SuspendedProcesses: [{ ProcessName: 'AZRebalance' }],
+      SuspendedProcesses: [{ ProcessName: 'AZRebalance' }, { ProcessName: 'HealthCheck' }],
       ...{
         DefaultInstanceWarmup: 60,
         EnabledMetrics: [{ Metric: 'GroupMinSize' }],
@@ -436,7 +444,7 @@ describe('asgDocument', () => {
       'HealthCheckType EBS',
       'HealthCheckGracePeriod 60',
       'TerminationPolicies: OldestInstance',
-      'SuspendedProcesses: AZRebalance',
+      'SuspendedProcesses: HealthCheck',
       'DefaultInstanceWarmup 60',
       'EnabledMetrics',
       'NewInstancesProtectedFromScaleIn',

@@ -59,6 +59,7 @@ describe('holdfast import asg', () => {
               Size: 3
             Repair:
               Grace: 5m
+              Rebalance: true
             Scaling:
               Min: 2
               Max: 8
