@@ -191,7 +191,7 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     group: managers(1),
     begin: async (world, [member]) => {
       world.others.recommendRebalance(member);
-      return { edit: { Updating: { MaxSurge: 1 } } };
+      return { edit: { 'Updating.MaxSurge': 1 } };
     },
     steps: ['edit Updating.MaxSurge'],
   },
