@@ -364,6 +364,8 @@ export interface Api {
       Cluster?: ClusterReport;
       /** Set while the quorum is lost. */
       Survivors?: readonly SurvivorView[];
+      /** The other groups that a recovery or restore of this cluster applies to. */
+      OtherGroups?: readonly string[];
     };
   };
   /** Creates a new cluster from one running member of a lost quorum. `Confirm` repeats the group's id. */

@@ -18,6 +18,7 @@ import type { Runtime } from '../runtime.js';
 import { unlessDamaged } from '../unless-damaged.js';
 import { clusterReport } from '../views/cluster-report.js';
 import { allowRepairs } from './lifecycle.js';
+import { partnersOf } from './partners.js';
 import { clusterOf, clusterOperation, survivorOf } from './recover.js';
 import { knownGroup, requireIdRepeated } from './require-group.js';
 import { survivorViews, whyNoRecovery } from './survivors.js';
@@ -104,6 +105,10 @@ export const healthyMembers = async (
   );
   const cluster = await viewWhenAllEnded(runtime, revision, all, answers, record);
   const NoRecovery = cluster?.kind === 'lost' && !cluster.allEnded && whyNoRecovery(flavor, revision);
+  const OtherGroups =
+    cluster?.kind === 'lost' && cluster.allEnded
+      ? await neighboursOf(runtime, record.id, revision)
+      : (await partnersOf({ runtime, group: record, revision })).map(({ id }) => id);
   return {
     Instances: members.map((member) => {
       const report = reports.get(member.id);
@@ -118,6 +123,7 @@ export const healthyMembers = async (
       ? {}
       : { Cluster: { ...clusterReport(cluster), ...(NoRecovery && { NoRecovery }) } }),
     ...(cluster?.kind === 'lost' ? { Survivors: survivorViews(all, answers, record.volumes) } : {}),
+    ...(OtherGroups.length > 0 && { OtherGroups }),
   };
 };
 

@@ -20,6 +20,7 @@ import { nodeFor } from '../pass/drain/run-task.js';
 import { publishEvents } from '../publish-events.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
+import { partnersOf } from './partners.js';
 import { refound, refoundEmpty } from './refound.js';
 import { watchedGroup } from './require-group.js';
 import { silentMembers, whyNoRecovery } from './survivors.js';
@@ -84,6 +85,11 @@ export const recoverNow = async (
   const { view, answered } = check;
   if (view?.kind === 'lost' && view.allEnded) {
     await refuseIfPartitionPossible(cluster, answered);
+    const [partner] = await partnersOf(cluster);
+    if (partner !== undefined)
+      throw new RefusedError(
+        `members of group "${partner.id}" have the data of this cluster: recover that group, or destroy it first`,
+      );
     const Reason = `a new, empty cluster is founded by the first member that asks, since ${view.reason}`;
     await refoundEmpty(cluster);
     await publishAndWake(cluster, 'cluster.recovered', Reason, survivor.id);
@@ -104,7 +110,7 @@ export const recoverNow = async (
       ...(['voter', 'learner'].includes(data.get(record.id)?.role ?? 'none') && { hasData: true as const }),
     })),
   );
-  const { done, warnings } = await refound(cluster, () =>
+  const { done, warnings } = await refound(cluster, 'the recovery', () =>
     run(cluster, task, survivor.id, invocation, async () => {
       await requireLostQuorum(cluster, survivor.id, await checkQuorum(cluster));
     }),
@@ -156,6 +162,7 @@ const requireLostQuorum = async (
     throw new RefusedError(`the quorum of group "${cluster.group.id}" is not known to be lost: ${why}`);
   }
   await refuseIfPartitionPossible(cluster, answered);
+  await refuseIfPartnerMayDecide(cluster);
   const unfit = whyNoSurvivor(survivor, memberDataIn(notes), view.leaderless);
   if (unfit !== undefined) throw new RefusedError(unfit);
   return view.reason;
@@ -174,6 +181,20 @@ const refuseIfPartitionPossible = async (
   throw new RefusedError(
     `${[...online].join(', ')} of group "${group.id}" did not answer and may decide without the survivor: try again, or stop it first`,
   );
+};
+
+/** The recovery replaces the members of the cluster's other groups too, and they may be its majority. @throws {RefusedError} */
+const refuseIfPartnerMayDecide = async (cluster: Cluster): Promise<void> => {
+  for (const { id, watch } of await partnersOf(cluster)) {
+    if (watch !== 'watched') continue;
+    const partner = await clusterOf(cluster.runtime, id);
+    const { view, answered } = await checkQuorum(partner);
+    if (view?.kind === 'read')
+      throw new RefusedError(
+        `the members of group "${id}" have the quorum of this cluster: restore the network between the groups`,
+      );
+    await refuseIfPartitionPossible(partner, answered);
+  }
 };
 
 /** Reconcile's side of `Flavor.RotateTokens`. */

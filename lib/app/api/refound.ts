@@ -1,32 +1,37 @@
+import type { GroupId } from '../../core/base/ids.js';
 import type { Refounding } from '../../core/cluster/identity.js';
-import type { GroupRecord } from '../../core/group/group-record.js';
-import type { Revision } from '../../core/spec/group-spec.js';
 import { foundingPath } from '../health/ended-cluster.js';
 import { unlessCallFails } from '../pass/unless-call-fails.js';
 import type { Runtime } from '../runtime.js';
 import { command } from './command.js';
+import { allowRepairs } from './lifecycle.js';
+import { partnersOf, type Subject } from './partners.js';
 import { knownGroup } from './require-group.js';
 
-interface Subject {
-  readonly runtime: Runtime;
-  readonly group: GroupRecord;
-  readonly revision: Revision;
-}
-
-/** Runs a recovery or restore. It is stored first, so that passes accept the cluster's new ID even if the node outlasts this function. */
+/**
+ * Runs a recovery or restore. It is first stored for every group of the cluster, so that their passes accept the new ID even if the node
+ * outlasts this function. After a failure in that step nothing has been sent, and a retry stores all again.
+ */
 export const refound = async <Outcome extends { readonly done: boolean }>(
   subject: Subject,
+  name: 'the recovery' | 'the restore',
   work: () => Promise<Outcome>,
 ): Promise<Outcome> => {
   const { runtime, group, revision } = subject;
   const path = foundingPath(runtime, revision);
   if (path === undefined) return work();
   const at = runtime.clock.now();
-  const rival = group.status.identity?.conflict && (await runtime.clusters.claim(path)).id;
-  await save(subject, { at, ...(rival && { except: rival }) });
+  const partners = await partnersOf(subject);
+  const groups = [group, ...partners];
+  const rival =
+    groups.some(({ status }) => status.identity?.conflict) && (await runtime.clusters.claim(path)).id;
+  for (const { id } of groups) await save(runtime, id, { at, ...(rival && { except: rival }) });
+  // All their members fail at once. A retry could not add this later, because the quorum is back by then.
+  for (const { id, watch } of partners) if (watch === 'watched') await allowRepairs(runtime, id, name);
   const outcome = await work();
   const after = outcome.done ? await unlessCallFails({ runtime }, runtime.clusters.claim(path)) : undefined;
-  if (after?.id !== undefined) await save(subject, { at, id: after.id });
+  if (after?.id !== undefined)
+    for (const { id } of groups) await unlessCallFails({ runtime }, save(runtime, id, { at, id: after.id }));
   return outcome;
 };
 
@@ -35,12 +40,12 @@ export const refoundEmpty = async (subject: Subject): Promise<void> => {
   const { runtime, revision } = subject;
   const path = foundingPath(runtime, revision);
   if (path === undefined) return;
-  await save(subject, { at: runtime.clock.now(), isEmpty: true });
+  await save(runtime, subject.group.id, { at: runtime.clock.now(), isEmpty: true });
   await runtime.clusters.unfound(path);
 };
 
-const save = ({ runtime, group }: Subject, refounding: Refounding): Promise<void> =>
+const save = (runtime: Runtime, id: GroupId, refounding: Refounding): Promise<void> =>
   command(runtime, {
-    read: () => knownGroup(runtime, group.id),
+    read: () => knownGroup(runtime, id),
     decide: async () => ({ change: { refounding }, answer: undefined }),
   });

@@ -70,7 +70,7 @@ export const restoreNow = async (
     cluster,
     id,
     From,
-    await refound(cluster, () => run(cluster, task, id, invocation)),
+    await refound(cluster, 'the restore', () => run(cluster, task, id, invocation)),
   );
   await publishAndWake(
     cluster,

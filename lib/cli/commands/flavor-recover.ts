@@ -4,7 +4,7 @@ import type { Command, Context, Word } from '../command.js';
 import { confirmByName } from '../confirm.js';
 import { Failure, usage } from '../failure.js';
 import { clusterText } from '../render/cluster.js';
-import { silentWarning, survivorsText } from '../render/survivors.js';
+import { otherGroupsText, silentWarning, survivorsText } from '../render/survivors.js';
 import { hanging, wrap } from '../render/wrap.js';
 
 const GROUP: Word = { name: 'GROUP', help: 'the group whose members form the cluster' };
@@ -103,9 +103,10 @@ export const recover: Command = {
         ? ''
         : `; the ${others} other${others === 1 ? '' : 's'} will count as unhealthy and be replaced`;
     const stale = Survivors.find(({ ID }) => ID === survivor)?.Loses;
-    const loss = isEmpty
+    const ownLoss = isEmpty
       ? `on ${target.name}, a new, empty cluster will be founded: the data of the old one is lost permanently, unless you have a backup`
       : `on ${target.name}, ${survivor} will become a new single-member cluster: ${stale ?? 'data that only the other members had is lost permanently'}${rest}`;
+    const loss = `${ownLoss}${otherGroupsText(said.OtherGroups)}`;
     const confirmed = given.text('confirm');
     // Without --confirm, the prompt states the loss.
     for (const warning of [...silentWarning(Survivors), ...(confirmed === undefined ? [] : [loss])])

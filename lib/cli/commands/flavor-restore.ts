@@ -4,6 +4,7 @@ import { confirmByName } from '../confirm.js';
 import { Failure } from '../failure.js';
 import { backupLines } from '../render/backup.js';
 import { clusterText } from '../render/cluster.js';
+import { otherGroupsText } from '../render/survivors.js';
 import { hanging } from '../render/wrap.js';
 import { waitForRestore } from '../wait-for-restore.js';
 import { timeoutOf } from './group-wait.js';
@@ -33,7 +34,7 @@ export const restore: Command = {
     const from = given.text('from') ?? view.Backup?.Newest?.URL;
     if (from === undefined)
       throw new Failure('Refused', `no backup of group "${group}" is known: name one with --from`);
-    const { Cluster } = await target.call('Flavor.Healthy', { ID: group });
+    const { Cluster, OtherGroups } = await target.call('Flavor.Healthy', { ID: group });
     const shown = [
       ...(Cluster === undefined ? [] : [clusterText(Cluster, context)]),
       ...backupLines(view, context.world.clock.now(), context.paint).map((line) => line.trim()),
@@ -44,7 +45,7 @@ export const restore: Command = {
       context,
       group,
       given.text('confirm'),
-      `on ${target.name}, a member will restore what ${from} holds, if the cluster is empty; others may be replaced for it, so the breaker is overridden for an hour`,
+      `on ${target.name}, a member will restore what ${from} holds, if the cluster is empty; others may be replaced for it, so the breaker is overridden for an hour${otherGroupsText(OtherGroups)}`,
     );
     const request = { ID: group, From: from, Confirm: group };
     const begun = await target.call('Flavor.Restore', request);

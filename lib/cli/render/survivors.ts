@@ -47,3 +47,9 @@ export const silentWarning = (survivors: readonly SurvivorView[]): readonly stri
         `no answer from ${silent.join(', ')}: running members that cannot be reached may have newer data, or serve as a second cluster; reconnect or stop them first`,
       ];
 };
+
+/** The end of the confirmation of a recovery or restore. */
+export const otherGroupsText = (groups: readonly string[] = []): string =>
+  groups.length === 0
+    ? ''
+    : `; this also applies to the cluster's other groups, whose members may be replaced: ${groups.join(', ')}`;

@@ -75,7 +75,7 @@ export class Reconcile extends Construct {
       recursiveLoop: RecursiveLoop.ALLOW,
       statements: [
         onTable(foundation, 'BatchWriteItem', 'DeleteItem', 'GetItem', 'PutItem', 'Query', 'UpdateItem'),
-        onIndex(foundation, TABLE_KEYS.instanceIndex),
+        onIndex(foundation, TABLE_KEYS.listIndex, TABLE_KEYS.instanceIndex),
         takeWakes(foundation),
         wake(foundation),
         describeEc2(

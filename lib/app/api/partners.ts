@@ -1,0 +1,28 @@
+import type { GroupRecord } from '../../core/group/group-record.js';
+import type { Revision } from '../../core/spec/group-spec.js';
+import type { GroupSummary } from '../../ports/group-store.js';
+import { foundingPath } from '../health/ended-cluster.js';
+import type { Runtime } from '../runtime.js';
+
+export interface Subject {
+  readonly runtime: Runtime;
+  readonly group: GroupRecord;
+  readonly revision: Revision;
+}
+
+/**
+ * The other groups whose members have the data of this group's cluster, also unwatched ones. A group that remembers another cluster
+ * under the same path is none of them: its data must outlive a recovery of this one.
+ */
+export const partnersOf = async ({ runtime, group, revision }: Subject): Promise<readonly GroupSummary[]> => {
+  const path = revision.quorum && foundingPath(runtime, revision);
+  if (path === undefined) return [];
+  const own = group.status.identity?.id;
+  return (await runtime.store.list()).filter(
+    ({ id, watch, status: { identity } }) =>
+      id !== group.id &&
+      watch !== 'destroying' &&
+      identity?.path === path &&
+      (own === undefined ? identity.conflict === undefined : identity.id === own),
+  );
+};
