@@ -37,6 +37,8 @@ export interface RealWorldOptions
   > {
   /** What instances boot, until `useImage` names another. */
   readonly image?: TestImage;
+  /** What the instances of these AMIs boot instead, so that a rollback changes the software too. */
+  readonly amis?: Readonly<Record<string, TestImage>>;
   /** One command in so many never arrives; none when absent. */
   readonly loseEvery?: number;
   /** Flavors in the place of our own. */
@@ -137,10 +139,13 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     sweepMs = SWEEP_MS,
     loseEvery,
     realTime,
+    amis = {},
     image: first = DEFAULT_IMAGE,
     ...forNodes
   } = options;
   let image = await built(first);
+  const byAmi = new Map<string, typeof image>();
+  for (const [ami, own] of Object.entries(amis)) byAmi.set(ami, await built(own));
   const logs: LogLine[] = [];
   const denials: string[] = [];
   const problems: string[] = [];
@@ -205,7 +210,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     impairedMs: 2_000,
     ...forNodes,
     environment: { ...ENVIRONMENT, ...forNodes.environment },
-    imageOf: () => image,
+    imageOf: ({ id }) => byAmi.get(cloud.ec2.instance(id)?.imageId ?? '') ?? image,
     commandLost,
     onError,
   });
