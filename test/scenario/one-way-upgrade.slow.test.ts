@@ -4,10 +4,10 @@ import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { holdfast } from '../advice/operator.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { ALIAS, age, publish } from '../support/scenario/scenario-images.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { ada, eve, signedNow } from '../support/signed-plane.js';
 import type { World } from '../support/world.js';
-import { ALIAS, age, publish } from './stories/refresh.js';
 
 const ID = 'kv';
 const [OLD, NEW] = ['ami-0001', 'ami-0002'];
