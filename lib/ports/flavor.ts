@@ -312,6 +312,8 @@ export interface Flavor {
    * which stays in the member list.
    */
   stop?(properties: Json, context: FlavorContext, member: FlavorMember): NodeTask | undefined;
+  /** Records the instance of each new member in the cluster, so that no other member can claim it. */
+  bind?(properties: Json, context: FlavorContext): NodeTask | undefined;
   /** Removes members whose instances are gone from the member list, before their replacements join. */
   tidy?(properties: Json, context: FlavorContext, ghosts: readonly ClusterMember[]): NodeTask | undefined;
   /** Creates a new cluster from one survivor of a lost quorum. The task runs on the survivor. */

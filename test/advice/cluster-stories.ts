@@ -234,6 +234,16 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     begin: (world) => ({ account: { database: onNodes(world, /look|health/, 'holdfast: alarm NOSPACE\n') } }),
     steps: ['account database'],
   },
+  'false-claim': {
+    group: spread('swarm/manager', { Size: 3 }),
+    begin: (world, [id]) => ({
+      account: { 'member-list': onNodes(world, /look/, `holdfast: claim ${'n'.repeat(25)} ${id}\n`) },
+    }),
+    shows: 'docker node inspect nnn',
+    event: 'cluster.false-claim',
+    staysConverged: true,
+    steps: ['account member-list'],
+  },
   'certificate-expiring': [
     {
       begin: async (world) => {

@@ -54,10 +54,25 @@ describe('the health check of swarm/manager', () => {
     expect(words(swarmManager, 'i-1', oneAnswer(node, ...rest))).toBe(expected);
   });
 
-  it('reports a manager that is listed twice as unhealthy', () => {
-    const twice = oneAnswer('i-1 manager ready active reachable', 'i-1 manager down active -', ...OTHERS);
+  it('reports a manager with two votes as unhealthy', () => {
+    const twice = oneAnswer(
+      'i-1 manager ready active reachable',
+      'i-1 manager down active unreachable',
+      ...OTHERS,
+    );
     expect(words(swarmManager, 'i-1', twice)).toBe('unhealthy: is listed 2 times in the swarm');
   });
+
+  it.each(['worker ready active -', 'manager down active -'])(
+    'ignores a second entry "%s" for a manager',
+    (second) => {
+      const twice = oneAnswer(`i-1 ${second}`, 'i-1 manager ready active reachable', ...OTHERS);
+      expect(report(swarmManager, 'i-1', twice)?.health).toBe('healthy');
+      const { members, falseClaims = [] } = Object(swarmManager.members(PROPERTIES, CONTEXT, twice));
+      expect([members[0].instance, members[1].instance]).toEqual([undefined, 'i-1']);
+      expect(falseClaims).toHaveLength(second.includes('ready') ? 1 : 0);
+    },
+  );
 
   it('identifies the leader', () => {
     expect(report(swarmManager, 'i-8', oneAnswer(...OTHERS))?.leader).toBe(true);

@@ -63,6 +63,7 @@ describe('the documents', () => {
         'mysql-backup',
         'mysql-restore',
         'swarm-drain-planned',
+        'swarm-bind',
         'vanilla-look',
         'vanilla-stop',
         'zookeeper-stop',

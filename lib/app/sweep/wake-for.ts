@@ -1,8 +1,9 @@
 import type { InstanceId } from '../../core/base/ids.js';
 import { nextToEnd } from '../../core/cluster/certificate.js';
+import { falseClaim } from '../../core/cluster/false-claim.js';
 import { lacksQuorum } from '../../core/cluster/quorum-history.js';
 import { fleetDigest } from '../../core/group/fleet-digest.js';
-import { isObserved } from '../../core/group/freeze.js';
+import { freezeInForce, isObserved } from '../../core/group/freeze.js';
 import { diskDigest } from '../../core/member/disk-fault.js';
 import { findingOf } from '../../core/problem/lasting-problems.js';
 import { hasLoadChanged } from '../../core/scaling/load-changed.js';
@@ -50,6 +51,7 @@ const hasNews = (run: SweepRun, group: GroupSummary, seen: Seen): boolean =>
   seen.hasOtherClusterId === true ||
   hasNewExpiry(group, seen) ||
   hasAlarmChanged(group, seen) ||
+  hasClaimNews(run, group, seen) ||
   reportsNoQuorum(group, seen) ||
   hasLeaderNews(group, seen) ||
   hasLeaderTargetNews(group, seen) ||
@@ -112,6 +114,17 @@ const hasDiskChanged = ({ status, foreign }: GroupSummary, { nodes }: Seen): boo
     ([member, fault]) =>
       !foreign.includes(member) && (fault && diskDigest(fault)) !== status.diskFaults?.[member],
   );
+
+/** A pass can bind new members, or the cluster's false claim is not the reported one. */
+const hasClaimNews = ({ now }: SweepRun, group: GroupSummary, { nodes }: Seen): boolean => {
+  const cluster = nodes?.value?.cluster;
+  if (cluster?.kind !== 'read') return false;
+  if (cluster.hasUnbound && freezeInForce(group, now) === undefined) return true;
+  const why = falseClaim(cluster)?.why;
+  return [group.status, { ...group.status, pending: [] }].some(
+    (it) => findingOf(it, 'false claim')?.why !== why,
+  );
+};
 
 /** The cluster has raised or cleared an alarm. */
 const hasAlarmChanged = ({ status }: GroupSummary, { nodes }: Seen): boolean => {

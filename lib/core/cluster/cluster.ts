@@ -32,6 +32,10 @@ export type ClusterView =
       readonly alarm?: string;
       /** Instances without data that have not started their software. An entry at such an address is the predecessor's. */
       readonly waiting?: readonly InstanceId[];
+      /** Listed members that name another member's instance as their own. `members` ignores these claims. */
+      readonly falseClaims?: readonly { readonly member: string; readonly instance: InstanceId }[];
+      /** The flavor's `bind` has new members to record. */
+      readonly hasUnbound?: true;
       /** The waiting instance that may start now. */
       readonly next?: InstanceId;
       readonly copies?: Readonly<Record<InstanceId, CopyState>>;

@@ -84,6 +84,7 @@ export const EVENT_NAMES = [
   'disk.nearly-full',
   'disk.failed',
   'cluster.unbalanced',
+  'cluster.false-claim',
   'cluster.data-set-aside',
   'cluster.tidied',
   'cluster.tidy-failed',

@@ -84,6 +84,7 @@ export type ClusterCause =
   | 'zones-unbalanced'
   | 'zones-too-few'
   | 'cluster-alarm'
+  | 'false-claim'
   | 'certificate-expiring'
   | 'backup-failing'
   | 'disk-full'

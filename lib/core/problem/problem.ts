@@ -131,6 +131,13 @@ const PROBLEMS = {
     level: 'warning',
     event: 'instance.retiring',
   },
+  'false claim': {
+    cause: 'false-claim',
+    alarm: CAN_CONVERGE,
+    level: 'warning',
+    afterMinutes: 1,
+    event: 'cluster.false-claim',
+  },
   'check never passed': { cause: 'check-never-passed', alarm: CAN_CONVERGE, level: 'warning' },
   'instance stopped': { cause: 'instance-stopped', alarm: INTENDED, level: 'warning' },
   'instance retained': { cause: 'instance-retained', alarm: INTENDED, level: 'warning' },

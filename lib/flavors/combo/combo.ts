@@ -112,6 +112,8 @@ export const combo = (known: FlavorRegistry): Flavor => {
     stop: (properties, context, member) =>
       first(properties, (part) => part.flavor.stop?.(part.properties, context, member)),
 
+    bind: (properties, context) => first(properties, (part) => part.flavor.bind?.(part.properties, context)),
+
     tidy: (properties, context, ghosts) =>
       first(properties, (part) => part.flavor.tidy?.(part.properties, context, ghosts)),
 

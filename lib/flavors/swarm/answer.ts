@@ -17,7 +17,7 @@ export interface SwarmNode {
 
 /** The combined reports of a swarm's managers. */
 export type SwarmAnswer =
-  | { readonly kind: 'list'; readonly nodes: readonly SwarmNode[] }
+  | { readonly kind: 'list'; readonly nodes: readonly SwarmNode[]; readonly notes: string }
   | { readonly kind: 'unfounded' | 'lost' | 'unreadable'; readonly reason: string };
 
 const NODE =
@@ -70,10 +70,10 @@ export const swarmAnswer = (answer: ProbeAnswer): SwarmAnswer => {
   if (answer.kind !== 'output') return { kind: 'unreadable', reason: 'managers were not checked' };
   const outputs = [...answer.byInstance].sort(([one], [other]) => (one < other ? -1 : 1));
   const minorities: string[] = [];
-  for (const [id, { exitCode, stdout }] of outputs) {
+  for (const [id, { exitCode, stdout, stderr }] of outputs) {
     const nodes = exitCode === 0 ? parseLook(stdout) : undefined;
     if (nodes === undefined) continue;
-    if (hasQuorum(nodes)) return { kind: 'list', nodes };
+    if (hasQuorum(nodes)) return { kind: 'list', nodes, notes: stderr };
     const managers = nodes.filter(decides);
     minorities.push(`${id} reaches ${reached(managers)} of ${managers.length} managers`);
   }

@@ -21,6 +21,7 @@ export const LOOK = 'swarm-look';
 export const DRAIN = 'swarm-drain';
 export const PLANNED_DRAIN = 'swarm-drain-planned';
 export const TIDY = 'swarm-tidy';
+export const BIND = 'swarm-bind';
 export const RECOVER = 'swarm-recover';
 export const ROTATE = 'swarm-rotate';
 
@@ -65,6 +66,14 @@ export const DOCUMENTS: readonly NodeDocument[] = defineDocuments([
     },
     timeoutSeconds: 290,
     script: documentScript(import.meta.url, './tidy.sh'),
+  },
+  {
+    name: BIND,
+    kind: 'act',
+    description: 'Records the instance of each new swarm node',
+    parameters: { Path },
+    timeoutSeconds: 30,
+    script: documentScript(import.meta.url, './bind.sh'),
   },
   {
     name: RECOVER,

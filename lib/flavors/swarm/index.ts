@@ -8,6 +8,7 @@ import { drainTimeValues } from '../node/drain-time.js';
 import { propertyIssues } from '../property-issues.js';
 import type { SwarmRole } from './answer.js';
 import {
+  BIND,
   BOOT,
   DOCUMENTS,
   DRAIN,
@@ -56,7 +57,7 @@ const init = (role: SwarmRole, properties: Json, context: FlavorContext): string
 const node = (
   role: SwarmRole,
   on: (properties: Json, context: FlavorContext) => NodeTask['on'],
-): Pick<Flavor, 'documents' | 'prepare' | 'judge' | 'members' | 'drain' | 'tidy'> => ({
+): Pick<Flavor, 'documents' | 'prepare' | 'judge' | 'members' | 'drain' | 'bind' | 'tidy'> => ({
   documents: DOCUMENTS,
 
   prepare: (properties, context) => ({ init: init(role, properties, context), tags: {} }),
@@ -70,6 +71,11 @@ const node = (
     command: command(DRAIN, properties, context, { Instance: id }),
     waiting: (time) =>
       command(PLANNED_DRAIN, properties, context, { Instance: id, ...drainTimeValues(time) }),
+  }),
+
+  bind: (properties, context) => ({
+    on: { path: pathOf(properties, context) },
+    command: command(BIND, properties, context),
   }),
 
   tidy: (properties, context, ghosts) => {
@@ -97,7 +103,7 @@ const quorumIssues = (allocation: Allocation): readonly Issue[] => {
 
 /**
  * The managers of a Docker swarm. The first to boot founds it, and the others join with tokens that only nodes can
- * read. A manager is healthy if a majority lists it exactly once, as a ready and reachable manager.
+ * read. A manager is healthy if a majority lists it as a ready and reachable manager.
  */
 export const swarmManager: Flavor = {
   ...manager,

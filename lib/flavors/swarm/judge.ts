@@ -4,7 +4,7 @@ import type { HealthReport } from '../../core/member/instance.js';
 import type { FlavorMember, ProbeAnswer } from '../../ports/flavor.js';
 import { decides, isReached, type SwarmNode, type SwarmRole, swarmAnswer } from './answer.js';
 
-/** The health of these members in the swarm, each found by the engine label with its instance id. */
+/** The health of these members in the swarm, each found by its instance id. */
 export const judgeNodes = (
   role: SwarmRole,
   members: readonly FlavorMember[],
@@ -15,18 +15,20 @@ export const judgeNodes = (
     members.map(({ id }): [InstanceId, HealthReport] => [
       id,
       said.kind === 'list'
-        ? explained(
-            verdict(
-              role,
-              said.nodes.filter(({ instance }) => instance === id),
-            ),
-            id,
-            answer,
-          )
+        ? explained(verdict(role, nodesOf(id, said.nodes)), id, answer)
         : { health: 'unknown', reason: said.reason },
     ]),
   );
 };
+
+const rankOf = (node: SwarmNode): number => 2 * Number(decides(node)) + Number(node.state !== 'down');
+
+/**
+ * The nodes that are listed for an instance, its own first. The others are left from failed joins. An instance plugin of an earlier
+ * release also lists every node that claims the instance.
+ */
+const nodesOf = (id: string, nodes: readonly SwarmNode[]): readonly SwarmNode[] =>
+  nodes.filter(({ instance }) => instance === id).sort((one, other) => rankOf(other) - rankOf(one));
 
 /** A manager whose engine has exited, or whose join was refused, reports the engine's own reason. */
 const explained = (report: HealthReport, id: InstanceId, answer: ProbeAnswer): HealthReport => {
@@ -38,13 +40,13 @@ const explained = (report: HealthReport, id: InstanceId, answer: ProbeAnswer): H
 
 /**
  * Unlike in InfraKit, a node that is not listed is unhealthy and not unknown (the control plane gives new instances their
- * time), and so is a node listed twice. A drained worker takes no tasks, and is being removed; a paused one still
+ * time), and so is a manager with two votes. A drained worker takes no tasks, and is being removed; a paused one still
  * runs them: it does not count, and is not terminated for it. Managers are often drained or paused, to do nothing else.
  */
 const verdict = (role: SwarmRole, matches: readonly SwarmNode[]): HealthReport => {
   const [node, ...more] = matches;
   if (node === undefined) return unhealthy('is not in the swarm');
-  if (more.length > 0) return unhealthy(`is listed ${matches.length} times in the swarm`);
+  if (more.some(decides)) return unhealthy(`is listed ${matches.length} times in the swarm`);
   if (node.role !== role) return unhealthy(`is a ${node.role} of the swarm, not a ${role}`);
   if (node.standing === 'unreachable') return unhealthy('is unreachable for the other managers');
   if (node.state === 'down') return unhealthy('is down in the swarm');
@@ -73,7 +75,7 @@ export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
   const said = swarmAnswer(answer);
   switch (said.kind) {
     case 'list':
-      return { kind: 'read', members: said.nodes.map(asMember) };
+      return listOf(said.nodes, said.notes);
     case 'lost':
     case 'unreadable':
       return { kind: said.kind, reason: said.reason };
@@ -82,11 +84,27 @@ export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
   }
 };
 
-const asMember = (node: SwarmNode): ClusterMember => ({
+const CLAIM = /^holdfast: claim ([0-9a-z]{25}) (i-[0-9a-z]{1,40})$/gm;
+
+const listOf = (nodes: readonly SwarmNode[], notes: string): ClusterView => {
+  const seconds = nodes.filter((it) => it.instance && !decides(it) && nodesOf(it.instance, nodes)[0] !== it);
+  const claims = [
+    ...[...notes.matchAll(CLAIM)].map(([, id, instance]) => ({ id, instance })),
+    ...seconds.filter(({ state }) => state !== 'down'),
+  ].map(({ id = '', instance = '' }) => ({ member: id, instance: instanceId(instance) }));
+  return {
+    kind: 'read',
+    members: nodes.map((node) => asMember(node, seconds.includes(node) ? undefined : node.instance)),
+    ...(claims.length > 0 && { falseClaims: claims }),
+    ...(/^holdfast: unbound$/m.test(notes) && { hasUnbound: true }),
+  };
+};
+
+const asMember = (node: SwarmNode, instance: string | undefined): ClusterMember => ({
   name: node.id,
   role: node.role,
   votes: decides(node),
   reachable: decides(node) ? isReached(node) : node.state === 'ready',
   leader: node.standing === 'leader',
-  ...(node.instance === undefined ? {} : { instance: instanceId(node.instance) }),
+  ...(instance === undefined ? {} : { instance: instanceId(instance) }),
 });

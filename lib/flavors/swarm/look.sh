@@ -3,6 +3,7 @@
 #   cluster <swarm id>
 #   node <node id> <instance id or -> <manager|worker> <ready|down|unknown|disconnected> <active|pause|drain> <leader|reachable|unreachable|->
 #   end <number of lines before>
+# The notes `unbound` and `claim <node id> <instance id>` go to standard error, which earlier releases ignore.
 # CANNOT_SAY: this node is not a manager of the cluster, or a leader is being elected; `cluster none` when none is founded yet.
 # QUORUM_LOST: there is no leader, and most managers cannot be reached.
 
@@ -12,7 +13,10 @@ report_disk "${folder:=/var/lib/docker}"
 pgrep -x dockerd >/dev/null || say "engine is down$(server_error docker /var/log/docker.log '^(failed to start|unable to configure|panic: |chmod |mkdir ).*|level=fatal msg="\K.*')"
 [ ! -s /run/holdfast-swarm.refusal ] || cat /run/holdfast-swarm.refusal >&2
 speak
-list=$(nodes) || list=$(nodes) || cannot_say "cannot read the list of nodes"
+all=$(survey) || all=$(survey) || cannot_say "cannot read the list of nodes"
+list=$(grep '^node ' <<<"$all")
+! grep -q '^bind ' <<<"$all" || say unbound
+grep -m 50 '^claim ' <<<"$all" | sed 's/^/holdfast: /' >&2
 echo "cluster $Swarm"
 echo "$list"
 echo "end $(($(wc -l <<<"$list") + 1))"

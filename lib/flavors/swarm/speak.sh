@@ -41,14 +41,39 @@ speak() {
   esac
 }
 
-# nodes: prints one line per node, in the format of `swarm-look`.
-nodes() {
+# survey: prints a line `node …` for each node, in the format of `swarm-look`. It adds `bind NODE VALUE` for each binding that is due, and
+# `claim NODE INSTANCE` for each running node whose engine names an instance that is not its own.
+#
+# An engine sets its own labels. Only managers write a node's spec, and its address is that of its connection (moby/swarmkit,
+# manager/dispatcher/dispatcher.go, register). So the node label `holdfast.instance`, the binding, overrides the engine's label.
+#
+# - An instance belongs to its bound node. Without a binding, a voter comes first, then a node that is not down, then the oldest.
+# - A machine that joins again leaves a node that is down, with the same address. Both are the instance's, so a drain removes both.
+# - Another worker that claims the instance is bound as `not-INSTANCE`, so that it does not inherit the ID later.
+# - `urlquery` escapes spaces and line breaks, and `=` keeps an empty field in its column.
+survey() {
   local ids
   ids=$(engine node ls -q) || return
   mapfile -t ids <<<"$ids"
-  engine node inspect "${ids[@]}" --format 'node {{.ID}} {{with index .Description.Engine.Labels "instance"}}{{.}}{{else}}-{{end}} {{.Spec.Role}} {{.Status.State}} {{.Spec.Availability}} {{with .ManagerStatus}}{{if .Leader}}leader{{else if eq .Reachability "unknown"}}-{{else}}{{.Reachability}}{{end}}{{else}}-{{end}}' |
-    awk 'NF != 7 { $0 = $1 " " $2 " - " $(NF - 3) " " $(NF - 2) " " $(NF - 1) " " $NF } 1'
+  engine node inspect "${ids[@]}" --format '{{.ID}} {{.Spec.Role}} {{.Status.State}} {{.Spec.Availability}} {{with .ManagerStatus}}{{if .Leader}}leader{{else if eq .Reachability "unknown"}}-{{else}}{{.Reachability}}{{end}} ={{urlquery .Addr}}{{else}}- ={{.Status.Addr}}{{end}} {{.CreatedAt.Unix}} ={{urlquery (index .Spec.Labels "holdfast.instance")}} ={{urlquery (index .Description.Engine.Labels "instance")}}' |
+    awk 'function id(text) { return text ~ /^=i-[0-9a-z]+$/ && length(text) < 44 ? substr(text, 2) : "" }
+    { sub(/%3A[0-9]+$/, "", $6); line[NR] = $0
+      it = of[NR] = id($8) ? id($8) : ($8 == "=not-" id($9) ? "" : id($9))
+      rank = (id($8) ? 5 : 1) + 2 * ($5 != "-") + ($3 != "down") - $7 / 1e11
+      if (rank > best[it]) { best[it] = rank; owner[it] = NR; address[it] = $6; state[it] = $3 } }
+    END { for (n = 1; n <= NR; n++) {
+      $0 = line[n]; it = of[n]; same = $6 == address[it]
+      own = it && (n == owner[it] || same && ($3 == "down" || state[it] == "down")) ? it : "-"
+      print "node", $1, own, $2, $3, $4, $5
+      if (it && !id($8) && $3 == "ready" && (own == it || !same && $5 == "-")) print "bind", $1, (own == it ? "" : "not-") it
+      if (id($9) && id($9) != own && $3 != "down") print "claim", $1, id($9) } }'
   [ "${PIPESTATUS[0]}" = 0 ]
+}
+
+# nodes: prints one line per node, in the format of `swarm-look`.
+nodes() {
+  local all
+  all=$(survey) && grep '^node ' <<<"$all"
 }
 
 # manages NODE: succeeds if the node is a voting manager, whatever role it is changing to.

@@ -167,6 +167,8 @@ export const swarmModel = (site: Site): SoftwareModel => {
       'swarm-drain': drain,
       // The model has no services to wait for.
       'swarm-drain-planned': drain,
+      // A node of the model always names its own instance.
+      'swarm-bind': asManager(() => DONE),
       'swarm-tidy': tidy,
       'swarm-rotate': rotate,
       'swarm-recover': recover,

@@ -17,7 +17,7 @@ import { hasTimeFor, type PassState, publishEvent } from '../pass-state.js';
 import { terminatedUnmanaged } from './terminated-unmanaged.js';
 
 /** Removing a dead member takes a cluster a second or two. */
-const MOST_WAIT_MS = 15_000;
+export const MOST_WAIT_MS = 15_000;
 
 /**
  * Removes members whose instance is terminated from the cluster's member list, before planning, so that replacements join a clean
@@ -63,7 +63,7 @@ export const tidyCluster = async (state: PassState): Promise<void> => {
 };
 
 /** Why the command failed; `undefined` when it succeeded. */
-const failureOf = async (state: PassState, task: NodeTask): Promise<string | undefined> => {
+export const failureOf = async (state: PassState, task: NodeTask): Promise<string | undefined> => {
   try {
     const answer = await runTask(state, task, undefined, MOST_WAIT_MS);
     if (answer === undefined) return 'no member answered in time';

@@ -10,6 +10,7 @@ import { publishEvents } from '../../publish-events.js';
 import { endAside } from '../aside/end-aside.js';
 import { markStandby } from '../aside/stand-by.js';
 import { admitMember, releaseMembers } from '../cluster/admit-member.js';
+import { bindMembers } from '../cluster/bind-members.js';
 import { checkIdentity } from '../cluster/check-identity.js';
 import { watchFounding } from '../cluster/cluster-place.js';
 import { saveDiskFaults } from '../cluster/disk-faults.js';
@@ -147,6 +148,7 @@ export const checkAllHealth = async (state: PassState, occasion?: string): Promi
   await saveReplication(state);
   await releaseMembers(state);
   await tidyCluster(state);
+  await orRetryLater(state, bindMembers(state));
   await admitMember(state);
   await orRetryLater(state, watchFounding(state));
 };

@@ -46,7 +46,10 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
     ...(state.quorum === undefined ? {} : { quorum: state.quorum }),
     ...(revision.quorum && state.identity && { identity: state.identity }),
     ...(state.identityDoubt === undefined ? {} : { identityDoubt: state.identityDoubt }),
-    ghosts: state.ghosts.map(({ name, instance, address }) => `${name} (${instance ?? address})`),
+    // Any worker can name a terminated manager's instance, which must not hold back the successor.
+    ghosts: state.ghosts
+      .filter(({ role, votes, reachable }) => role !== 'worker' || votes || !reachable)
+      .map(({ name, instance, address }) => `${name} (${instance ?? address})`),
     ...(state.untidied === undefined ? {} : { untidied: state.untidied }),
     ...(state.unchecked === undefined ? {} : { unchecked: state.unchecked }),
     ...(kept.size === 0 ? {} : { kept }),

@@ -1,4 +1,5 @@
 import type { Instant } from '../../../core/base/ids.js';
+import { falseClaim } from '../../../core/cluster/false-claim.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
 import { providerOf } from '../../../core/member/instance.js';
 import { countStandIns } from '../../../core/member/stand-in-roles.js';
@@ -62,6 +63,7 @@ export const reportProblems = async (
       drainProblem(state, status, now),
       ...(await loadProblems(state, status, now)),
       ...(await leaderProblems(state, now)),
+      claimProblem(state),
       tagsProblem(state, now),
       repairPending(state, now),
       await fileDrift(state),
@@ -146,6 +148,10 @@ const leftRunning = ({ group: { skippedDelete } }: PassState): Problem | undefin
     why: `a deleted CloudFormation resource did not ${skippedDelete} the group, because another one may declare it; that is normal after a move`,
     cause: { kind: `${skippedDelete}-skipped` },
   };
+
+const claimProblem = ({ revision, cluster, group }: PassState): Problem | undefined =>
+  revision.quorum &&
+  (cluster?.kind === 'read' ? falseClaim(cluster) : findingOf(group.status, 'false claim'));
 
 const throttled = ({ runtime }: PassState, answer: string | undefined): Problem | undefined => {
   if (answer === undefined) return undefined;

@@ -182,6 +182,12 @@ export const CLUSTER_ADVICE: Advice<ClusterCause> = {
     ),
     checkMembers(it),
   ],
+  'false-claim': (it) => [
+    change(
+      'member-list',
+      `find the machine with "docker node inspect ${it.resource}" on a manager. Correct its engine label "instance", or remove the node and rotate the join tokens`,
+    ),
+  ],
   'certificate-expiring': (it) =>
     it.resource !== undefined
       ? [renewWithKubeadm(it.resource)]
