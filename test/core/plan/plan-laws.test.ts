@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { breaksAccount, breaksFixedPoint, breaksTimer } from '../../simulation/laws/plan-laws.js';
 import { seeds, situatedOf } from '../../support/planner/arbitrary-features.js';
+import { withSparesOf } from '../../support/planner/arbitrary-spares.js';
 import { crowdedOf } from '../../support/planner/arbitrary-stand-ins.js';
 import { carriedOut, planned, played } from '../../support/planner/planner-rounds.js';
 import { destroyed, NOON } from '../../support/planner/planner-samples.js';
@@ -13,6 +14,7 @@ const RARE: [number][] = [[29_943], [30_928], [46_165], [14_963], [17_743], [42_
 describe.each([
   ['any group', situatedOf, thoroughly(5_000, 300)],
   ['a group with several stand-ins', crowdedOf, thoroughly(1_000, 60)],
+  ['a group with spares', withSparesOf, thoroughly(1_000, 60)],
 ])('for %s, planGroup never', (_, groupOf, numRuns) => {
   const never = (breaks: (of: ReturnType<typeof planned>) => string | undefined) =>
     fc.assert(

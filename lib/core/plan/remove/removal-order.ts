@@ -3,18 +3,22 @@ import type { Classified } from '../../member/classify.js';
 /**
  * The order of removal in a scale-in: by `RANKS`, then the fullest zone, then the newest. The id breaks the last tie. Members in `first`
  * precede others of their rank. A member recently back from standby or a stop follows them, because its stand-in is the surplus.
- * The members that are `replaced`, and then the `spares`, precede all other members in service.
+ * The members that are `replaced`, and then the `spares`, precede all other members in service. With `keepsBooting`, the spares precede
+ * booting members too, whose places they might leave to a refill again.
  */
 export const removalOrder = (
   candidates: readonly Classified[],
   first: ReadonlySet<Classified> = new Set(),
-  early?: Readonly<Record<'replaced' | 'spares', ReadonlySet<Classified | undefined>>>,
+  early?: Readonly<
+    Record<'replaced' | 'spares', ReadonlySet<Classified | undefined>> & { keepsBooting?: boolean }
+  >,
 ): readonly Classified[] => {
   const perZone = new Map<string, number>();
   for (const entry of candidates) perZone.set(zone(entry), (perZone.get(zone(entry)) ?? 0) + 1);
+  const spare = early?.keepsBooting ? 'early spare' : 'spare';
   const classes = new Map<number, Classified[]>();
   for (const entry of candidates) {
-    const latest = early?.replaced.has(entry) ? 'replaced' : early?.spares.has(entry) ? 'spare' : 'current';
+    const latest = early?.replaced.has(entry) ? 'replaced' : early?.spares.has(entry) ? spare : 'current';
     const rank = Math.min(RANKS.indexOf(latest), RANKS.indexOf(rankOf(entry)));
     const turn = 3 * rank + (first.has(entry) ? 0 : entry.isBack ? 2 : 1);
     const entries = classes.get(turn);
@@ -31,6 +35,7 @@ const RANKS = [
   'ending',
   'other unhealthy',
   'unhealthy',
+  'early spare',
   'other idle',
   'booting',
   'replaced',

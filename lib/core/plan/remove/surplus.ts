@@ -10,6 +10,7 @@ import type { Situation } from '../situation.js';
 import { hasDeclaredPlace, sizeOf } from '../situation.js';
 import { exchangedMember, preferredForScaleIn } from '../spot/spot-exchange.js';
 import { marketOf } from '../spot/spot-markets.js';
+import { keepsZonesEven } from '../stand-ins/even-zones.js';
 import { needlessStandIns, noLongerKept } from '../stand-ins/scale-in.js';
 import { whyYielded } from '../stand-ins/yield-quota.js';
 import type { Due, Progress } from './removal.js';
@@ -93,10 +94,10 @@ const surplusCattle = (situation: Situation, progress: Progress): readonly Due[]
   const preferred =
     situation.spec.spot === undefined ? progress.waiting : preferredForScaleIn(situation, removable);
   const replaced = new Set([...released, exchangedMember(situation, present)]);
-  const ordered = aroundUndrained(situation, removalOrder(removable, preferred, { replaced, spares })).slice(
-    0,
-    due,
-  );
+  const ordered = aroundUndrained(
+    situation,
+    removalOrder(removable, preferred, { replaced, spares, keepsBooting: keepsZonesEven(situation) }),
+  ).slice(0, due);
   const inStep = new Set(ordered.filter((entry) => !spares.has(entry)).slice(0, step));
   return ordered
     .filter((entry) => spares.has(entry) || inStep.has(entry))

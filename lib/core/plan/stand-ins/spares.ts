@@ -52,8 +52,7 @@ export const heldSpares = (
   return [...new Set([...stuck, ...usable])].slice(0, Math.max(stuck.length, Math.min(unclaimed, awaited)));
 };
 
-const isStarting = ({ bucket, member }: Classified): boolean =>
-  bucket === 'booting' || (!member.everHealthy && bucket !== 'unhealthy');
+const isStarting = ({ bucket, member }: Classified): boolean => bucket === 'booting' || !member.everHealthy;
 
 /** The terminations of spares that wait. */
 export const spareWaits = (situation: Situation): readonly Wait[] => [
