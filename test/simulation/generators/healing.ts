@@ -35,7 +35,7 @@ export const healingStoryOf = (seed: number): Story => {
     ...(luck.chance(0.5) && { balanced: true }),
     ...(isChecked && { keys: { Flavor: { Properties: { HealthCheck: { TCP: { Port: 80 } } } } } }),
   };
-  const failures = failuresOf(luck, size, isChecked);
+  const failures = luck.chance(0.3) ? blipsOf(luck, size) : failuresOf(luck, size, isChecked);
   const last = Math.max(...failures.map(({ at }) => at));
   const during = (action: Action): Step => ({
     at: luck.from(FIRST_MS - 2 * MINUTE_MS, last + 2 * MINUTE_MS),
@@ -53,7 +53,7 @@ export const healingStoryOf = (seed: number): Story => {
       ? ZONES.map((zone): Step => ({ at: FIRST_MS, do: 'fail-zone', zone, how: 'impair', ms }))
       : []),
     // The closing commands would end an outage. After the failure of a new instance, the rule needs the longer time.
-    { at: last + (isShared || luck.chance(0.3) ? 62 : 15) * MINUTE_MS, do: 'thaw', ...OF },
+    { at: last + (isShared || luck.chance(0.3) ? 62 : 20) * MINUTE_MS, do: 'thaw', ...OF },
   ];
   return {
     seed,
@@ -76,4 +76,23 @@ const failuresOf = (luck: Dice, size: number, isChecked: boolean): readonly Step
     const how = luck.chance(0.8) ? usual : luck.one(['terminate', 'halt', 'stop'] as const);
     return { at, do: how, ...OF, luck: (index + 0.5) / (sparesNew ? size + index : size) };
   });
+};
+
+/** The oldest member fails and recovers, so later failures and growth meet its spare. */
+const blipsOf = (luck: Dice, size: number): readonly Step[] => {
+  const healedAt = FIRST_MS + luck.from(2, 5) * MINUTE_MS;
+  const later = Array.from(
+    { length: luck.from(0, 2) },
+    (): Step => ({
+      at: healedAt + luck.upTo(12 * MINUTE_MS),
+      do: luck.one(['impair', 'terminate'] as const),
+      ...OF,
+      luck: (luck.fraction() * size) / (size + 1),
+    }),
+  );
+  return [
+    { at: FIRST_MS, do: 'impair', ...OF, luck: 0 },
+    { at: healedAt, do: 'heal', ...OF, luck: 0 },
+    ...later,
+  ];
 };

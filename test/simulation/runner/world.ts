@@ -20,6 +20,7 @@ import { witnessCalls } from '../witnesses/call-witness.js';
 import { type Checks, type Counts, countingChecks, noCounts } from '../witnesses/checks.js';
 import { DESCRIBE_MS } from '../witnesses/described.js';
 import { Exceptions } from '../witnesses/exceptions.js';
+import { witnessHealed } from '../witnesses/healed-witness.js';
 import { HealthAnswers } from '../witnesses/health-answers.js';
 import { witnessKept } from '../witnesses/kept-witness.js';
 import { witnessLateCommands } from '../witnesses/late-witness.js';
@@ -266,6 +267,7 @@ export const startSimulatedWorld = async (
     ...checks,
   });
   const service = new ServiceWitness({ cloud, models: machines, faults: scripted, trouble, ...checks });
+  const checkHealed = witnessHealed({ cloud, truth, plane: planes.one, ...checks });
   const pairs = new Set<string>();
   const notePairs = (plane: Plane) => {
     for (const group of plane.table.groups.values())
@@ -280,6 +282,7 @@ export const startSimulatedWorld = async (
     clock.at(clock.now() + (1 + Math.min(skipped, MOST_SKIPPED)) * LOOK_MS, look);
     if (notesPairs) Object.values(planes).forEach(notePairs);
     if ((judgesOutcomes || story.heals) && since() % DESCRIBE_MS === 0) service.look();
+    if (story.heals && since() % DESCRIBE_MS === 0) checkHealed();
     if (judgesOutcomes && since() % DESCRIBE_MS === 0) await checkOutcomes();
   };
   await look();
