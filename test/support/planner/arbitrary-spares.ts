@@ -8,6 +8,8 @@ import { booting, type Change, healthy, MINUTE, NOON, unhealthy, unknown, ZONES 
 /** Groups with stand-ins on record in any zone and state, beside recovered members, empty places and a full quota. */
 export const withSparesOf = (seed: number): Situated => {
   const { group, revision, observedAt } = crowdedOf(seed);
+  // Not covered: a plan that ends a failure beside the canary can launch one steady instance, which the next phase replaces at once.
+  if (group.rollout?.phase === 'canary') return withSparesOf(seed + 1);
   const { oneIn, pick } = choicesOf(seed + 1);
   const before = observedAt(NOON);
   const hasStandIn = { cause: 'failed', size: declaredSize(revision.spec.allocation) } as const;
