@@ -1,7 +1,7 @@
 /** A group's reasons and waits quote the causes of its problems. Views for people give each cause once; the JSON keeps all. */
 
 import type { StatusLine } from '../../core/state/status-line.js';
-import { repeats } from '../../core/text/repeats.js';
+import { repeats, withoutLabel } from '../../core/text/repeats.js';
 import type { GroupView, WaitView } from './api-views.js';
 import { problemItems } from './attention.js';
 import { foldAttention } from './fold-attention.js';
@@ -62,7 +62,10 @@ export const withoutRepeats = (
   const covered = new Set(waits.filter(({ InReasons }) => InReasons).flatMap(linesFor));
   return {
     lines: lines.filter((it) => !covered.has(it)).map((it) => ({ ...it, text: shorten(it.text) })),
-    waits: waits.map((it) => ({ ...it, Why: shorten(it.Why) })),
+    waits: waits.map((it) => ({
+      ...it,
+      Why: referenceTo(withoutLabel(it.Why, it.Reason)) ?? shorten(it.Why),
+    })),
     referenceTo,
     shorten,
   };

@@ -190,7 +190,8 @@ it.skipIf(!hasBrowser)(
     await page.waitForSelector(`.group-main ${serving}`);
     await checkLooks(page, 'stand-ins');
     expect(await page.locator('.instances .chip').allTextContents()).toEqual(Array(3).fill('stand-in'));
-    const text = await page.innerText('.group-main');
+    // The timeline labels each past failure for screen readers.
+    const [text = ''] = (await page.innerText('.group-main')).split('Commits, rollouts and failures');
     expect(text).toContain('at most 4 running, plus 3 stand-ins');
     expect(text).toContain('Each stand-in that stays healthy');
     for (const cause of [/no answer to the http check/g, /the limit is 1/g])
