@@ -2,6 +2,7 @@ import { describe, expect } from 'vitest';
 import { scenario } from '../support/scenario/scenario.js';
 import {
   AS_ON_AWS,
+  BAD,
   breakImage,
   deploy,
   NEW,
@@ -108,3 +109,17 @@ describe('the empty places of a group that rolls back', () => {
     AS_ON_AWS,
   );
 });
+
+scenario(
+  'a failed fix goes to the target of a failed rollback, and the withdrawn release keeps the group up',
+  async (world) => {
+    await rollBack(world, () => breakImage(world, OLD));
+    await became(world, 'paused');
+    await world.commit(release(BAD, { Updating: { OnFailure: 'rollback' } }, 3));
+    await became(world, 'failed', 5, 3_600);
+    expect((await world.api('Group.Inspect', { ID })).Spec).toEqual(release(OLD, {}, 3));
+    await world.advance(900);
+    expect(running(world, NEW)).toHaveLength(3);
+  },
+  AS_ON_AWS,
+);

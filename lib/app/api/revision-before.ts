@@ -1,7 +1,7 @@
 import { NotFoundError, RefusedError } from '../../core/base/errors.js';
 import type { GroupRecord, SteadyRevision } from '../../core/group/group-record.js';
 import { isOfPredecessor } from '../../core/revision/history.js';
-import { type RevisionHistory, rollbackTarget } from '../../core/revision/rollback-target.js';
+import { leftForNewer, type RevisionHistory, rollbackTarget } from '../../core/revision/rollback-target.js';
 
 type Known = RevisionHistory &
   Pick<GroupRecord, 'id' | 'revision' | 'createdAgain'> &
@@ -28,7 +28,7 @@ const refusal = (record: Known, why: string, failed: readonly number[]): Refused
   const choice =
     numbers.length === 0
       ? ''
-      : `; or name one of ${numbers.join(', ')}: holdfast group rollback ${id} REVISION`;
+      : `; or name one of ${numbers.join(', ')}: holdfast group rollback ${id} ${leftForNewer(record)?.number ?? 'REVISION'}`;
   return new RefusedError(`nothing to roll back to: ${why}${choice}`);
 };
 

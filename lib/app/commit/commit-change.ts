@@ -124,6 +124,7 @@ export const entryOf = (
   ...(request.origin.reverts ? { origin: 'rollback', reverts: true } : { origin: request.origin.name }),
   ...(runtime.by === undefined ? {} : { by: runtime.by }),
   ...(request.origin.restores === undefined ? {} : { restores: request.origin.restores }),
+  ...(request.origin.name === 'rollback' && request.origin.stack && { ofStack: true }),
   ...(request.origin.edited || request.origin.fromEditor ? { edited: true } : {}),
   ...(request.message === undefined ? {} : { message: request.message }),
   ...request.origin.admission,

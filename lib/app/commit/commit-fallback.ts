@@ -3,10 +3,12 @@ import type { FallbackLimit, GroupRecord } from '../../core/group/group-record.j
 import type { InstanceRecord } from '../../core/member/instance.js';
 import { isPresent } from '../../core/member/instance.js';
 import { fallbackLimitOf } from '../../core/revision/fallback-limit.js';
+import { steadyForRelease } from '../../core/revision/rollback-target.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { Runtime } from '../runtime.js';
 import type { Draft } from './draft-revision.js';
 import { readableRevision } from './draft-revision.js';
+import { rollsBack } from './origin.js';
 import { isStillSigned } from './require-signed.js';
 import { launchRefusal } from './team-limits.js';
 
@@ -23,7 +25,8 @@ export const commitFallback = async (
   members: readonly InstanceRecord[],
   size: number,
 ): Promise<Fallback | undefined> => {
-  const steady = record?.steady;
+  const isRelease = !rollsBack(origin) && (origin.restart || record?.configHash !== spec.configHash);
+  const steady = record && isRelease ? steadyForRelease(record) : record?.steady;
   if (
     record === undefined ||
     before === undefined ||

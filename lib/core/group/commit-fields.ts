@@ -1,12 +1,13 @@
 import type { Admission } from '../access/signature.js';
 import type { InstanceId, Instant } from '../base/ids.js';
 import { canLoseMember } from '../cluster/quorum-rule.js';
-import { withAdmission, withRevision } from '../revision/history.js';
+import { withAdmission, withImagesLeft, withRevision } from '../revision/history.js';
 import { originOf } from '../revision/origin.js';
+import { steadyForRelease } from '../revision/rollback-target.js';
 import { isRolling } from '../rollout.js';
 import type { Allocation, Revision } from '../spec/group-spec.js';
 import { declaredSize } from '../spec/group-spec.js';
-import { resolvedOf } from '../spec/resolved.js';
+import { isSameResolved, resolvedOf } from '../spec/resolved.js';
 import type { GroupChange, RevisionChange } from './group-change.js';
 import type { CommittedRevision, FallbackLimit, GroupRecord, NamedDestroy } from './group-record.js';
 
@@ -56,8 +57,19 @@ export const commitFields = (
   now: Instant,
 ): RevisionChange => {
   const { entry, revision, before, rolls, naming } = commit;
+  const origin = originOf(entry);
+  const steady = record && rolls && origin !== 'rollback' ? steadyForRelease(record) : record?.steady;
+  const swapsImages =
+    before?.spec.configHash === entry.configHash && !isSameResolved(resolvedOf(before), resolvedOf(revision));
+  const known = record && {
+    ...record,
+    steady,
+    ...(swapsImages && origin === 'rollback' && { history: withImagesLeft(record.history, entry.restores) }),
+  };
+  const marked = swapsImages && origin === 'restart' ? { ...entry, newImages: true as const } : entry;
   return {
-    ...revisionFields(record, entry, revision.spec.allocation, commit.admission),
+    ...revisionFields(known, marked, revision.spec.allocation, commit.admission),
+    ...(steady !== record?.steady && { steady }),
     basis: basisOf(record, commit),
     rolls: rolls || (before !== undefined && record?.rolls) ? true : undefined,
     rollsSince: rolls ? revision.number : before && record?.rollsSince,

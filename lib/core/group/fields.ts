@@ -113,6 +113,7 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   observedAt: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
   askedAt: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
   impaired: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },
+  // A commit that interrupts a rollback also writes this. It wakes the group, so a pass's older value is dropped.
   steady: { writer: 'pass', unwatch: 'kept', destroy: 'reset', woken: 'dropped' },
   finished: { writer: 'pass', unwatch: 'kept', destroy: 'reset', woken: 'dropped' },
   tried: { writer: 'pass', unwatch: 'kept', destroy: 'reset' },

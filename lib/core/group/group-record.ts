@@ -43,6 +43,12 @@ export interface CommittedRevision extends Admission {
   readonly by?: Actor;
   /** A rollback has left this revision's config, so no later rollback returns to it by default. */
   readonly left?: true;
+  /** The same for a rollback that has kept the config, and has left this revision's images. */
+  readonly imagesLeft?: true;
+  /** The restart found other images; absent before 0.8.0. */
+  readonly newImages?: true;
+  /** The rollback is a stack's; absent before 0.8.0. */
+  readonly ofStack?: true;
   /** The revision that a user's rollback restored; absent before 0.4.0. */
   readonly restores?: number;
   /** The revision is an edit of the stored spec, which no file has; absent before 0.6.0. */
@@ -276,7 +282,7 @@ export interface GroupRecord extends UnwatchMemory {
   readonly impaired: readonly InstanceId[];
   /** The current rollout, or the last. Users change its status, under the intent counter; everything else is the lease holder's. */
   readonly rollout?: Rollout;
-  /** The last revision that converged. Repairs launch it while a rollout is held, and a rollback returns to it. */
+  /** The last revision that converged, or a rollback to one (`steadyForRelease`). Repairs launch it while a rollout is held, and a rollback returns to it. */
   readonly steady?: SteadyRevision;
   /** Numbers of the revisions that converged, newest first; earlier releases kept only `steady`. */
   readonly finished?: readonly number[];

@@ -1,6 +1,6 @@
 import type { Admission } from '../access/signature.js';
 import type { CommittedRevision, GroupRecord } from '../group/group-record.js';
-import { originOf } from './origin.js';
+import { changesImages, originOf } from './origin.js';
 import type { RevisionFacts } from './revision-standing.js';
 import { type RevisionHistory, rollbackTarget } from './rollback-target.js';
 
@@ -20,6 +20,18 @@ export const withRevision = (
   const marked = (before: CommittedRevision): CommittedRevision =>
     before.configHash === leaves && leaves !== entry.configHash ? { ...before, left: true } : before;
   return pruned({ ...group, history: [entry, ...history.map(marked)] }, entry);
+};
+
+/** Marks the revisions since the last change of images, for a rollback that keeps the config and restores other images. */
+export const withImagesLeft = (
+  history: readonly CommittedRevision[],
+  restores = 0,
+): readonly CommittedRevision[] => {
+  const first = history.findIndex(
+    (it, at) =>
+      changesImages(it) || originOf(it) === 'rollback' || history[at + 1]?.configHash !== it.configHash,
+  );
+  return history.map((it, at) => (at <= first && it.number > restores ? { ...it, imagesLeft: true } : it));
 };
 
 /**
@@ -122,5 +134,4 @@ export const wasRefreshedSince = (
   { history }: Pick<GroupRecord, 'history'>,
   number: number,
   configHash: CommittedRevision['configHash'],
-): boolean =>
-  history.some((it) => it.number > number && it.configHash === configHash && originOf(it) === 'refresh');
+): boolean => history.some((it) => it.number > number && it.configHash === configHash && changesImages(it));

@@ -9,3 +9,7 @@ export type OriginKind = (typeof COMMANDS)[number] | 'upload' | 'other';
 /** Parses the origin of a history entry. */
 export const originOf = (entry: { readonly origin: string } | undefined): OriginKind =>
   COMMANDS.find((name) => name === entry?.origin) ?? (entry?.origin.startsWith('s3:') ? 'upload' : 'other');
+
+/** Whether a `Refresh` or a restart has released other images under the same config hash. */
+export const changesImages = (entry: { readonly origin: string; readonly newImages?: true }): boolean =>
+  originOf(entry) === 'refresh' || entry.newImages === true;

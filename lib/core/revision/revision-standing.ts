@@ -19,7 +19,7 @@ export const revisionStanding = (
   number: number,
   rollouts: readonly Rollout[] = [],
 ): RevisionStanding => {
-  const rolledBackFrom = history.some((entry) => entry.number === number && entry.left);
+  const rolledBackFrom = history.some((entry) => entry.number === number && (entry.left || entry.imagesLeft));
   // Release 0.1.0 stored only `steady`.
   if (finished.includes(number) || steady?.number === number)
     return { evidence: 'converged', failure: undefined, rolledBackFrom };
@@ -31,6 +31,9 @@ export const revisionStanding = (
 
 export const hasConverged = (group: RevisionFacts, number: number): boolean =>
   revisionStanding(group, number).evidence === 'converged';
+
+export const isWithdrawn = (group: RevisionFacts, number: number): boolean =>
+  revisionStanding(group, number).rolledBackFrom;
 
 /** A rollout continues under commits that keep its config, such as a scale, so it covers those revisions too. */
 const covers = (history: GroupRecord['history'], rollout: Rollout, number: number): boolean => {

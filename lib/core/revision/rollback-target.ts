@@ -1,13 +1,14 @@
 import type { CommittedRevision, GroupRecord, SteadyRevision } from '../group/group-record.js';
-import { originOf } from './origin.js';
+import type { Rollout } from '../rollout.js';
+import { changesImages, originOf } from './origin.js';
 import type { RevisionFacts } from './revision-standing.js';
-import { hasConverged, revisionStanding } from './revision-standing.js';
+import { hasConverged, isWithdrawn } from './revision-standing.js';
 
 export type RevisionHistory = RevisionFacts & Pick<GroupRecord, 'specHash' | 'configHash'>;
 
 /**
  * The default target of a rollback, or why there is none: the last revision that converged, was not rolled back from, and has
- * another config (or the images from before a `Refresh`). During an unfinished restart, it is the revision before the restart. A
+ * another config (or the images from before a `Refresh` or restart). During an unfinished restart, it is the revision before the restart. A
  * second rollback in a row has no target, so that a script that retries goes back only once.
  */
 export const rollbackTarget = (record: RevisionHistory): SteadyRevision | { readonly why: string } => {
@@ -18,6 +19,7 @@ export const rollbackTarget = (record: RevisionHistory): SteadyRevision | { read
     steady !== undefined &&
     steady.configHash === configHash &&
     steady.specHash !== record.specHash &&
+    !isWithdrawn(record, steady.number) &&
     history.some(
       (entry) =>
         entry.number > lastConverged && (originOf(entry) === 'restart' || originOf(entry) === 'refresh'),
@@ -25,22 +27,67 @@ export const rollbackTarget = (record: RevisionHistory): SteadyRevision | { read
   if (isRestarted) return steady;
   const other = history.findIndex((entry) => entry.configHash !== configHash);
   const inForce = other < 0 ? history : history.slice(0, other);
-  const rollback = inForce.find((entry) => originOf(entry) === 'rollback');
-  if (rollback !== undefined) return { why: `revision ${rollback.number} was a rollback already` };
+  const last = inForce.find((entry) => originOf(entry) === 'rollback' || changesImages(entry));
+  if (last !== undefined && !changesImages(last))
+    return { why: `revision ${last.number} was a rollback already` };
   const isKnown = history.some(({ number }) => number === steady?.number);
   const candidates = [
-    ...history.filter(({ number }) => {
-      const { evidence, rolledBackFrom } = revisionStanding(record, number);
-      return evidence === 'converged' && !rolledBackFrom;
-    }),
+    ...history.filter(({ number }) => isGood(record, number)),
     ...(steady === undefined || isKnown ? [] : [steady]),
   ];
-  const refresh = inForce.find((entry) => originOf(entry) === 'refresh');
   const found = candidates.find((revision) =>
-    refresh === undefined ? revision.configHash !== configHash : revision.number < refresh.number,
+    last === undefined ? revision.configHash !== configHash : revision.number < last.number,
   );
   return found ?? { why: 'no revision with another config has converged' };
 };
+
+const isGood = (record: RevisionFacts, number: number): boolean =>
+  hasConverged(record, number) && !isWithdrawn(record, number);
+
+/** The target of `OnFailure: rollback`. The steady revision can be a withdrawn release that only fills places. */
+export const automaticTarget = (record: RevisionHistory): SteadyRevision | undefined => {
+  const { steady } = record;
+  if (steady === undefined || !isWithdrawn(record, steady.number)) return steady;
+  const target = rollbackTarget(record);
+  return 'why' in target ? undefined : target;
+};
+
+/**
+ * The revision that a file or stack has left for a newer config. A stale job looks like a wanted return, so that step must be reversible.
+ * The reverse step goes to an older config, and is final.
+ */
+export const leftForNewer = (record: RevisionHistory): SteadyRevision | undefined => {
+  const { history, configHash } = record;
+  const at = history.findIndex((entry) => entry.configHash !== configHash);
+  const [step, previous] = [history[at - 1], history[at]];
+  if (previous === undefined || !(step?.reverts || step?.ofStack)) return undefined;
+  const oldest = history.findLast((it) => [configHash, previous.configHash].includes(it.configHash));
+  if (oldest?.configHash === configHash) return undefined;
+  return history.find(
+    (it) => it.configHash === previous.configHash && !it.imagesLeft && hasConverged(record, it.number),
+  );
+};
+
+/**
+ * The steady revision of a release that is committed now. If it interrupts a rollback, the rollback's revision succeeds the withdrawn
+ * one. That stays if the target has only failed, since nothing else could fill a place.
+ */
+export const steadyForRelease = (record: GroupRecord): SteadyRevision | undefined => {
+  const { steady, history, rollout } = record;
+  const rollback = currentRollback(record);
+  if (steady === undefined || rollback === undefined || !isWithdrawn(record, steady.number)) return steady;
+  if (rollout !== undefined && rollout.to >= rollback.number && hasOnlyFailed(rollout)) return steady;
+  const isUnproved = history.some(
+    ({ number }) => number === rollback.restores && !hasConverged(record, number),
+  );
+  const { number, specHash, configHash } = isUnproved
+    ? (history.find((it) => isGood(record, it.number)) ?? steady)
+    : rollback;
+  return { number, specHash, configHash };
+};
+
+const hasOnlyFailed = ({ replaced, failures, lastFailure, unfilledSince }: Rollout): boolean =>
+  replaced === 0 && ((failures > 0 && !lastFailure?.drain) || unfilledSince !== undefined);
 
 /** The rollback that requested the group's last roll. A later commit that replaces no member, such as a scale, does not end it. */
 export const currentRollback = ({

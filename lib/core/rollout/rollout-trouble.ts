@@ -1,7 +1,7 @@
 import type { Instant } from '../base/ids.js';
 import type { Now } from '../base/plan-clock.js';
-import type { GroupRecord } from '../group/group-record.js';
 import type { Observation } from '../group/observation.js';
+import { automaticTarget, type RevisionHistory } from '../revision/rollback-target.js';
 import type { FailureCause, Rollout } from '../rollout.js';
 import type { GroupSpec, Revision } from '../spec/group-spec.js';
 import type { Obstacle } from '../state/rollout-progress.js';
@@ -73,7 +73,7 @@ export interface Outcome {
 export const failRollout = (
   before: Rollout,
   { updating }: Pick<GroupSpec, 'updating'>,
-  { steady, configHash }: Pick<GroupRecord, 'steady' | 'configHash'>,
+  group: RevisionHistory,
   fallback: Revision | undefined,
   { why, cause = { why } }: Trouble,
   now: Instant,
@@ -88,7 +88,9 @@ export const failRollout = (
   if (rollout.isRollback || updating.onFailure === 'pause') return paused(why);
   if (updating.onFailure === 'continue')
     return { rollout: { ...still, status: 'failed', reason: why, endedAt: now } };
-  if (steady === undefined) return paused(`${why}; no revision has converged that could be rolled back to`);
+  const { steady, configHash } = group;
+  if (steady === undefined || automaticTarget(group) === undefined)
+    return paused(`${why}; no revision has converged that could be rolled back to`);
   if (fallback !== undefined) return { rollout, rollBack: { reason: why } };
   return steady.configHash === configHash
     ? paused(`${why}; the last revision that converged has the same config`)

@@ -1,5 +1,6 @@
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json } from '../../../lib/core/base/json.js';
+import { AWS_TIMINGS } from '../aws-timings.js';
 import type { World } from '../world.js';
 import { ID } from './scenario-rollouts.js';
 import { cattle } from './scenario-specs.js';
@@ -7,7 +8,7 @@ import { cattle } from './scenario-specs.js';
 export const [OLD, NEW, BAD] = ['ami-0abc', 'ami-0def', 'ami-0bad'];
 
 /** Status checks take as long as on AWS. */
-export const AS_ON_AWS = { alone: true, cloud: { timing: { checksMs: 180_000 } } } as const;
+export const AS_ON_AWS = { alone: true, cloud: { timing: { checksMs: AWS_TIMINGS.checksMs } } } as const;
 
 /** The old image runs on a type of its own, which can lack capacity alone. */
 export const release = (ImageId: string, more: Readonly<Record<string, Json>> = {}, size = 2): SpecDocument =>

@@ -32,7 +32,8 @@ const CREATED_AGAIN = 'The group was destroyed, and this document creates it aga
 export const checkConflicts = async (commit: CommitEffects, runtime: Runtime): Promise<Findings> => {
   const { origin, parsed } = commit;
   const record = commit.record?.watch === 'destroyed' ? undefined : commit.record;
-  const returns = record === undefined || origin.again ? [] : undoneRollback(record, commit);
+  const returns =
+    record === undefined || origin.again || origin.reverts ? [] : undoneRollback(record, commit);
   // A resumed commit was compared when it was accepted.
   if (origin.mark === undefined || origin.resumed !== undefined) return { warnings: returns.map(returnText) };
   const values = record === undefined ? [] : await overwrittenValues(runtime, record, commit);

@@ -1,5 +1,6 @@
 import { lifecycle } from '../../../core/group/lifecycle.js';
 import type { Plan } from '../../../core/plan.js';
+import { automaticTarget } from '../../../core/revision/rollback-target.js';
 import { blameText } from '../../../core/rollout.js';
 import { volumeResets } from '../../../core/volumes/wanted-shape.js';
 import { loadRevision } from '../../load-revision.js';
@@ -14,14 +15,14 @@ import { restoredRevision } from './restored-revision.js';
  */
 export const rollBack = async (state: PassState, plan: Plan, reason: string): Promise<void> => {
   const { runtime, group } = state;
-  const { steady } = group;
+  const target = automaticTarget(group);
   const { rollout } = plan;
-  if (steady === undefined || rollout === undefined) return;
+  if (target === undefined || rollout === undefined) return;
   const now = runtime.clock.now();
   const good = await loadRevision(runtime, {
     id: group.id,
-    specHash: steady.specHash,
-    revision: steady.number,
+    specHash: target.specHash,
+    revision: target.number,
   });
   const { revision, admission, says } = await restoredRevision(state, good);
   const {
@@ -39,7 +40,7 @@ export const rollBack = async (state: PassState, plan: Plan, reason: string): Pr
   );
   const failure = rollout.failure ?? { revision: rollout.to, why: reason };
   const { why } = failure;
-  const words = `${blameText(failure)}: ${reason}${why === reason ? '' : `; ${why}`}; revision ${change.revision} is revision ${steady.number} again`;
+  const words = `${blameText(failure)}: ${reason}${why === reason ? '' : `; ${why}`}; revision ${change.revision} is revision ${target.number} again`;
   await publishEvent(state, 'rollout.rolling-back', [words, ...says].join('; '), {
     what: `rollout-${rollout.number}`,
   });
