@@ -1,7 +1,8 @@
 import { InvalidInputError } from '../../core/base/errors.js';
 import type { Issue } from '../../core/base/issue.js';
 import { failedRevisions } from '../../core/revision/failed-revisions.js';
-import { isOfPredecessor, wasRefreshedSince } from '../../core/revision/history.js';
+import { isOfPredecessor } from '../../core/revision/history.js';
+import { hasOtherImages } from '../../core/revision/kept-members.js';
 import type { Pins } from '../../core/spec/group-spec.js';
 import type { Committed, Params } from '../api-types.js';
 import { basedOn } from '../commit/basis.js';
@@ -60,20 +61,24 @@ const restore = async (
   runtime: Runtime,
   params: Params<'Group.Rollback'>,
   { record, good, current }: Rollback,
-  { properties, pins, admission, says }: Restoration,
+  { properties, pins, admission, says, targetConfig }: Restoration,
 ): Promise<Committed> => {
+  const specs = parseAll(runtime, [{ ID: record.id, Properties: properties }], true);
+  // A kept subnet can restore the withdrawn config, whose rollout must still end.
+  const keepsConfig = targetConfig !== undefined && specs[0]?.spec.configHash === record.configHash;
   const resolvesOtherwise =
     good.spec.configHash === current.spec.configHash
       ? pinsDiffer(good.pins, current.pins)
-      : wasRefreshedSince(record, good.number, good.spec.configHash);
+      : hasOtherImages(record, good, await runtime.store.instances(record.id));
   const origin: Origin = {
     name: 'rollback',
     again: true,
     admission,
     pins,
     restores: good.number,
+    targetConfig,
     // The config hash does not cover pins, so only a restart replaces the instances.
-    ...(resolvesOtherwise ? { restart: true as const } : {}),
+    ...(resolvesOtherwise || keepsConfig ? { restart: true as const } : {}),
     says: [
       `rollback to revision ${good.number}`,
       ...(isOfPredecessor(record, good.number)
@@ -83,7 +88,7 @@ const restore = async (
     ],
   };
   const groups = await commitGroups(runtime, {
-    specs: parseAll(runtime, [{ ID: record.id, Properties: properties }], true),
+    specs,
     pretend: params.Pretend ?? false,
     confirm: params.Confirm ?? false,
     origin,

@@ -4,6 +4,7 @@ import type { Json } from '../../core/base/json.js';
 import type { GroupChange } from '../../core/group/group-change.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { shortHash } from '../../core/revision/applied-document.js';
+import { hasOtherImages } from '../../core/revision/kept-members.js';
 import { type Declaration, resourcesOf, withResource } from '../../core/revision/stack-resources.js';
 import {
   hasSameConfig,
@@ -176,11 +177,10 @@ const undoing = async (
   }
   const says = ["the stack's rollback undoes its update"];
   if (source === undefined || !isStored) return { properties, origin: { name: 'api', says } };
-  const kind: Pick<Origin, 'name' | 'restores'> =
-    source.spec.configHash === current.spec.configHash
-      ? { name: 'api' }
-      : { name: 'rollback', restores: source.number };
-  return { properties, origin: { ...kind, again: true, pins: source.pins, says } };
+  const origin: Origin = { name: 'api', again: true, pins: source.pins, says };
+  if (source.spec.configHash === current.spec.configHash) return { properties, origin };
+  const restart = hasOtherImages(group, source, await runtime.store.instances(id)) || undefined;
+  return { properties, origin: { ...origin, name: 'rollback', restores: source.number, restart } };
 };
 
 const sizeIn = (properties: Json): number | undefined => {

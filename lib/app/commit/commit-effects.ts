@@ -1,7 +1,9 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
+import type { RolledBackTo } from '../../core/member/outdated.js';
 import { retainedIds } from '../../core/member/retained.js';
+import { keptMembers } from '../../core/revision/kept-members.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { declaredSize } from '../../core/spec/group-spec.js';
 import type { Runtime } from '../runtime.js';
@@ -17,6 +19,7 @@ import { explainSize } from './explain/explain-members.js';
 import { leadsTo } from './explain/explain-rollout.js';
 import type { Findings } from './findings.js';
 import { suddenGrowth } from './growth.js';
+import { rollsBack } from './origin.js';
 import { missingSignatures } from './require-signed.js';
 
 /** A drafted revision, and its effects on the group's members. */
@@ -32,6 +35,7 @@ export interface CommitEffects extends Draft {
   readonly changed: boolean;
   /** The commit changes the config or restarts the group. */
   readonly rollsAnew: boolean;
+  readonly rolledBackTo?: RolledBackTo;
   /** The commit begins a rollout. */
   readonly begins: boolean;
   /** InfraKit's plan string. */
@@ -53,7 +57,15 @@ export const commitEffects = async (runtime: Runtime, asked: Draft): Promise<Com
   const retained = retainedIds(record);
   const records = all.filter((member) => member.warm === undefined && !retained.includes(member.id));
   const rollsAnew = origin.restart === true || before?.spec.configHash !== parsed.spec.configHash;
+  // A rollback that cannot restore the target's encryption needs other members.
+  const targetConfig =
+    parsed.spec.configHash === draft.written.spec.configHash ? origin.targetConfig : undefined;
+  const rolledBackTo =
+    record && rollsAnew && rollsBack(origin)
+      ? keptMembers(record, { revision, before, restores: origin.restores, targetConfig })
+      : undefined;
   const inForce = {
+    rolledBackTo: rolledBackTo ?? record?.rolledBackTo,
     configHash: parsed.spec.configHash,
     ...(rollsAnew ? {} : { restartBefore: record?.restartBefore }),
     ...(origin.restart ? { restartBefore: Number.POSITIVE_INFINITY } : {}),
@@ -87,6 +99,7 @@ export const commitEffects = async (runtime: Runtime, asked: Draft): Promise<Com
     becomes,
     changed,
     rollsAnew,
+    rolledBackTo,
     begins,
     headline,
     aside,

@@ -1,5 +1,6 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { isPresent } from '../../core/member/instance.js';
+import { differsFromDeclared } from '../../core/member/outdated.js';
 import { STACK_TAG } from '../../core/member/tags.js';
 import {
   declaredEncryption,
@@ -88,7 +89,7 @@ const backTo = (from: Encryption, stored: Encryption): Encryption =>
 /** Members also launch from the steady revision, so a cluster stays within one step of it, and may always return to it. */
 const transitionProblem = async (
   { store }: Pick<Runtime, 'store'>,
-  { id, watch, steady, configHash, orders }: GroupRecord,
+  { id, watch, steady, configHash, orders, rollsSince, rolledBackTo }: GroupRecord,
   from: Encryption,
   to: Encryption,
 ): Promise<string | undefined> => {
@@ -101,7 +102,9 @@ const transitionProblem = async (
   if (watch !== 'watched') return `must stay "${from}" until the group is watched again`;
   const members = (await store.instances(id)).filter(isPresent);
   const isConverged =
-    steadyStep === from && orders.length === 0 && members.every((member) => member.configHash === configHash);
+    steadyStep === from &&
+    orders.length === 0 &&
+    members.every((member) => !differsFromDeclared(member, { configHash, rollsSince, rolledBackTo }));
   return isConverged
     ? undefined
     : `must stay "${from}" until all members are up to date and healthy: see holdfast group describe ${id}`;

@@ -1,4 +1,5 @@
 import type { Admission } from '../../core/access/signature.js';
+import type { ConfigHash } from '../../core/base/ids.js';
 import { GROUPS_PREFIX, PROPOSED_PREFIX } from '../../core/deployment.js';
 import type { DocumentMark } from '../../core/revision/applied-document.js';
 import type { OriginName } from '../../core/revision/origin.js';
@@ -16,12 +17,14 @@ export interface Origin {
     /** The sequencer belongs to the signature file. S3 sequencers are comparable only within one key. */
     readonly bySignature?: true;
   };
-  /** Everything launched before now is replaced, whatever its config. */
+  /** Everything launched before now is replaced, whatever its config. A rollback keeps the members that run its target. */
   readonly restart?: true;
   /** The pins of the revision to restore, so that a rollback launches the same images. */
   readonly pins?: Pins;
   /** The number of that revision. */
   readonly restores?: number;
+  /** Its config hash, if a kept subnet changes that. */
+  readonly targetConfig?: ConfigHash;
   /** The signatures or exemption that admit the commit, where signing is required. */
   readonly admission?: Admission;
   /** Why other signatures do not count. */

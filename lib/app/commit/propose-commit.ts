@@ -42,6 +42,7 @@ export interface Proposal {
   readonly rolls: boolean;
   /** The commit uses newly resolved aliases instead of the pinned values. */
   readonly looksUp: boolean;
+  readonly rolledBackTo?: GroupRecord['rolledBackTo'];
   readonly fallbackLimit?: FallbackLimit;
   readonly barredConfigs?: GroupRecord['barredConfigs'];
   /** The number of instances terminated at once, if that exceeds the budget. */
@@ -92,6 +93,7 @@ const proposalOf = (
     changed,
     isRollback: commit.origin.name === 'rollback' || 'remaining' in (commit.origin.stack ?? {}),
     rolls: before !== undefined && commit.rollsAnew,
+    rolledBackTo: commit.rolledBackTo,
     fallbackLimit: commit.fallback?.limit,
     barredConfigs: commit.barredConfigs,
     looksUp: !commit.isPinned,

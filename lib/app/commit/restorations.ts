@@ -1,5 +1,5 @@
 import { type Admission, withKeptSigners } from '../../core/access/signature.js';
-import type { Instant } from '../../core/base/ids.js';
+import type { ConfigHash, Instant } from '../../core/base/ids.js';
 import type { Issue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
 import { agreeAt, getAt } from '../../core/base/json-path.js';
@@ -31,6 +31,8 @@ export interface Restoration {
   readonly properties: Json;
   readonly pins: Pins;
   readonly admission: Admission;
+  /** The target's config hash, if a kept subnet changes it. */
+  readonly targetConfig?: ConfigHash;
   /** Plan lines that list the values that differ from the target's. */
   readonly says: readonly string[];
   /** The later changes are dropped, because every spec that keeps them is invalid. */
@@ -156,6 +158,7 @@ const restoration = (rollback: Rollback, keepsSize: boolean, later: readonly Kep
       ? { ...good.pins, subnets, interfaces: places }
       : { ...good.pins, ...(placed && { subnets: placed.subnets }) },
     admission: admissionOf(record, good.number),
+    ...(placed && { targetConfig: good.spec.configHash }),
     says: [
       ...(keepsSize ? [`Keeps ${plural(size, 'instance')}: scaled since revision ${good.number}`] : []),
       ...(kept.length === 0

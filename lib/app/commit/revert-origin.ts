@@ -1,8 +1,9 @@
-import { wasRefreshedSince } from '../../core/revision/history.js';
+import { hasOtherImages } from '../../core/revision/kept-members.js';
 import { leftForNewer, rollbackTarget } from '../../core/revision/rollback-target.js';
 import type { Runtime } from '../runtime.js';
 import { checkAlarms } from './check/check-alarms.js';
 import type { CommitEffects } from './commit-effects.js';
+import { readableRevision } from './draft-revision.js';
 import type { Origin } from './origin.js';
 
 /**
@@ -11,7 +12,7 @@ import type { Origin } from './origin.js';
  */
 export const revertOrigin = async (
   runtime: Runtime,
-  { origin, record, before, begins, parsed: { spec } }: CommitEffects,
+  { origin, record, before, begins, records, parsed: { spec } }: CommitEffects,
 ): Promise<Origin | undefined> => {
   if (origin.again || record === undefined || before === undefined) return undefined;
   const usual = rollbackTarget(record);
@@ -20,13 +21,15 @@ export const revertOrigin = async (
   const isRefused =
     origin.resumed?.reverts ||
     (begins && (await checkAlarms(runtime, spec.updating.alarms, spec.id)).issues?.length);
-  const stored = isRefused ? await runtime.store.spec(record.id, target.specHash) : undefined;
+  const stored = isRefused
+    ? await readableRevision(runtime, { id: record.id, specHash: target.specHash, revision: target.number })
+    : undefined;
   return (
     stored && {
       ...origin,
       reverts: stored.pins,
       restores: target.number,
-      ...(wasRefreshedSince(record, target.number, target.configHash) && { restart: true }),
+      ...(hasOtherImages(record, stored, records) && { restart: true }),
       says: [
         `rollback to revision ${target.number}: the document returns to its config while an alarm fires`,
         ...(origin.says ?? []),

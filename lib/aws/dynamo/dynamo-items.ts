@@ -128,6 +128,8 @@ const ABSENT: Readonly<Record<Exclude<OptionalKey, SetByOthers>, undefined>> = {
   drawn: undefined,
   drawnAt: undefined,
   afterRestart: undefined,
+  imageId: undefined,
+  templateVersion: undefined,
   provider: undefined,
   provisionedAt: undefined,
   missedSince: undefined,

@@ -1,6 +1,7 @@
 import type { Admission } from '../access/signature.js';
 import type { InstanceId, Instant } from '../base/ids.js';
 import { canLoseMember } from '../cluster/quorum-rule.js';
+import type { RolledBackTo } from '../member/outdated.js';
 import { withAdmission, withImagesLeft, withRevision } from '../revision/history.js';
 import { originOf } from '../revision/origin.js';
 import { steadyForRelease } from '../revision/rollback-target.js';
@@ -25,6 +26,7 @@ export interface Commit {
   readonly rolls: boolean;
   /** The commit has resolved the spec's aliases again. */
   readonly looksUp: boolean;
+  readonly rolledBackTo?: RolledBackTo;
   readonly fallbackLimit?: FallbackLimit;
   readonly barredConfigs?: GroupRecord['barredConfigs'];
   /** The `Size` in the user's document; absent if the commit is derived from a stored revision. */
@@ -73,6 +75,7 @@ export const commitFields = (
     basis: basisOf(record, commit),
     rolls: rolls || (before !== undefined && record?.rolls) ? true : undefined,
     rollsSince: rolls ? revision.number : before && record?.rollsSince,
+    ...(commit.rolledBackTo && { rolledBackTo: commit.rolledBackTo }),
     fallbackLimit: commit.fallbackLimit,
     barredConfigs: commit.barredConfigs,
     restartBefore: restartOf(record, commit),

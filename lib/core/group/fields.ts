@@ -60,6 +60,7 @@ export const FIELDS: Readonly<Record<keyof GroupRecord, Field>> = {
   barredConfigs: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   fallbackLimit: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   rollsSince: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
+  rolledBackTo: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   restartBefore: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   lookedUp: { writer: 'command', unwatch: 'kept', destroy: 'reset' },
   lastDocument: { writer: 'command', unwatch: 'kept', destroy: 'reset' },

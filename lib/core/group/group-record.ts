@@ -4,6 +4,7 @@ import type { ConfigHash, GroupId, InstanceId, Instant, SpecHash } from '../base
 import type { Json } from '../base/json.js';
 import type { BackupRecord } from '../cluster/backup.js';
 import type { Refounding } from '../cluster/identity.js';
+import type { RolledBackTo } from '../member/outdated.js';
 import type { ReportedUnhealthy } from '../member/reported.js';
 import type { SetAside } from '../member/set-aside.js';
 import type { ClosedToken, Order } from '../order.js';
@@ -191,6 +192,8 @@ export interface GroupRecord extends UnwatchMemory {
   readonly rolls?: true;
   /** The last revision that requested a roll. Members adopted since then are kept as they are. */
   readonly rollsSince?: number;
+  /** The members that the last rollback keeps. It outlasts that rollback, since the next may return to it. */
+  readonly rolledBackTo?: RolledBackTo;
   /** Set if the committer could not roll back to the steady revision. */
   readonly fallbackLimit?: FallbackLimit;
   /** Earlier configs that members of a cluster run, and that the last committer may not use. */

@@ -1,7 +1,10 @@
 import type { Admission } from '../access/signature.js';
 import type { Instant, SpecHash } from '../base/ids.js';
+import type { InstanceRecord } from '../member/instance.js';
+import type { RolledBackTo } from '../member/outdated.js';
 import { retainedOf } from '../member/retained.js';
-import { admissionOf, wasRefreshedSince } from '../revision/history.js';
+import { admissionOf } from '../revision/history.js';
+import { hasOtherImages } from '../revision/kept-members.js';
 import type { Rollout } from '../rollout.js';
 import { isHeld, isRolling } from '../rollout.js';
 import { uncounted } from '../scaling/scaled.js';
@@ -23,6 +26,8 @@ interface RolledBack {
   readonly allocation: Allocation;
   /** By default, that of `good`. */
   readonly admission?: Admission;
+  readonly rolledBackTo?: RolledBackTo;
+  readonly members?: readonly InstanceRecord[];
   readonly rollout: Rollout;
   readonly reason: string;
 }
@@ -101,7 +106,7 @@ const resetAfterDestroy = (record: GroupRecord, revision: number, now: Instant):
 
 const rolledBack = (
   group: GroupRecord,
-  { good, hash, allocation, admission, rollout, reason }: RolledBack,
+  { good, hash, allocation, admission, rolledBackTo, members = [], rollout, reason }: RolledBack,
   now: Instant,
 ): RevisionChange => {
   const number = group.revision + 1;
@@ -116,7 +121,7 @@ const rolledBack = (
   // After a `Refresh` both revisions have one config hash, and only a restart replaces the instances of the failed one.
   const { configHash } = good.spec;
   const restartBefore =
-    configHash === group.configHash || wasRefreshedSince(group, good.number, configHash) ? now : undefined;
+    configHash === group.configHash || hasOtherImages(group, good, members) ? now : undefined;
   const back: Rollout = {
     ...withoutWait(rollout),
     ...(restartBefore === undefined ? {} : { restartBefore }),
@@ -135,6 +140,7 @@ const rolledBack = (
     ...revisionFields(group, entry, allocation),
     rolls: true,
     rollsSince: number,
+    rolledBackTo,
     restartBefore,
     rollout: back,
   };

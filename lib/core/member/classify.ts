@@ -36,8 +36,8 @@ export const classify = (
   const ordered = terminatingInstances(group.orders);
   const protections = asideNow(group.aside, 'protected', now);
   const standbys = outOfServiceNow(group.aside, now);
-  const { restartBefore, rolls = false, rollsSince } = group;
-  const declared = { configHash: spec.configHash, restartBefore, rolls, rollsSince };
+  const { restartBefore, rolls = false, rollsSince, rolledBackTo } = group;
+  const declared = { configHash: spec.configHash, restartBefore, rolls, rollsSince, rolledBackTo };
   const hasOutdated = members.some((it) => isPresent(it) && !ordered.has(it.id) && isOutdated(it, declared));
   return oldestFirst(members).map((member) => {
     const proving = isRolling(rollout) && member.proving === rollout.id;

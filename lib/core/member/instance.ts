@@ -210,6 +210,9 @@ export interface InstanceRecord extends StandInMarks {
   readonly state: InstanceState;
   readonly logicalId?: LogicalId;
   readonly configHash?: ConfigHash;
+  /** The image and the launch template's version, as EC2 reports them. Earlier releases stored neither; the next observation does. */
+  readonly imageId?: string;
+  readonly templateVersion?: string;
   readonly launchedAt: Instant;
   readonly token?: OrderId;
   readonly launchIndex?: number;

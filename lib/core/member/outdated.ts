@@ -3,6 +3,19 @@ import { BEFORE_RESTART } from '../order.js';
 import type { InstanceRecord } from './instance.js';
 import { bootingSince } from './standing.js';
 
+/** What the members run that a rollback keeps. */
+export interface RolledBackTo {
+  /** The rollback's revision. The next roll ends the exemption. */
+  readonly revision: number;
+  /** The declared hash, then those that differ from it only by a kept subnet. */
+  readonly configHashes: readonly ConfigHash[];
+  /** Present if the config has aliases. */
+  readonly images?: readonly string[];
+  readonly templateVersion?: string;
+  /** Later launches have another boot script from a flavor plugin, which EC2 does not show. */
+  readonly before?: Instant;
+}
+
 /** The settings that decide whether a member is to be replaced. */
 export interface InForce {
   readonly configHash: ConfigHash;
@@ -12,11 +25,12 @@ export interface InForce {
   readonly rolls?: boolean;
   /** The last revision that requested a roll, by a changed config or a restart. */
   readonly rollsSince?: number | undefined;
+  readonly rolledBackTo?: RolledBackTo | undefined;
 }
 
 type Compared = Pick<
   InstanceRecord,
-  'configHash' | 'launchedAt' | 'drawnAt' | 'afterRestart' | 'adoptedUnder'
+  'configHash' | 'launchedAt' | 'drawnAt' | 'afterRestart' | 'adoptedUnder' | 'imageId' | 'templateVersion'
 >;
 
 /** The member has another config or predates a restart, and was not adopted that way. */
@@ -27,8 +41,26 @@ export const isOutdated = (member: Compared, declared: InForce): boolean =>
 export const isAdoptedAsIs = (member: Compared, declared: InForce): boolean =>
   differsFromDeclared(member, declared) && isAsAdopted(member, declared);
 
-/** The member has another config or predates a restart. EC2's clock may lag ours, so `afterRestart` marks launches ordered after it. */
-export const differsFromDeclared = (member: Compared, { configHash, restartBefore }: InForce): boolean =>
+/** The member has another config or predates a restart, and does not run the target of the last rollback. */
+export const differsFromDeclared = (member: Compared, declared: InForce): boolean =>
+  predatesRoll(member, declared) && !runsTarget(member, declared);
+
+const runsTarget = (member: Compared, { rolledBackTo: target, rollsSince }: InForce): boolean =>
+  target !== undefined &&
+  target.revision === rollsSince &&
+  target.configHashes.some((hash) => hash === member.configHash) &&
+  hasImages(member, target) &&
+  member.launchedAt < (target.before ?? Number.POSITIVE_INFINITY);
+
+export const hasImages = (
+  { imageId = '', templateVersion }: Compared,
+  wanted: Pick<RolledBackTo, 'images' | 'templateVersion'>,
+): boolean =>
+  (wanted.images?.includes(imageId) ?? true) &&
+  templateVersion === (wanted.templateVersion ?? templateVersion);
+
+/** EC2's clock may lag ours, so `afterRestart` marks launches ordered after a restart. */
+const predatesRoll = (member: Compared, { configHash, restartBefore }: InForce): boolean =>
   member.configHash !== configHash ||
   (restartBefore !== undefined && member.afterRestart === BEFORE_RESTART) ||
   (restartBefore !== undefined &&

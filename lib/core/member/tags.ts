@@ -29,3 +29,6 @@ export const OWN_PREFIXES = ['holdfast.', 'infrakit.'] as const;
 
 /** InfraKit's value of the hash tag that says "adopt me": up to date, whatever the config. */
 export const BOOTSTRAP_HASH = 'bootstrap';
+
+/** EC2 sets this tag, and nobody can edit or remove it (EC2 User Guide, "Launch EC2 instances using a launch template"). */
+export const TEMPLATE_VERSION_TAG = 'aws:ec2launchtemplate:version';

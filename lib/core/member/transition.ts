@@ -23,7 +23,14 @@ import {
 import { goneFrom, isBeforeStart, isStale, wasStartedUnseen } from './stale-reads.js';
 import type { StandInMarks } from './stand-in.js';
 import { awaitsFirstListing, HEALTH_VALID_MS } from './standing.js';
-import { CONFIG_HASH_TAG, JOB_DONE, JOB_TAG, LOGICAL_ID_TAG, WARM_TAG } from './tags.js';
+import {
+  CONFIG_HASH_TAG,
+  JOB_DONE,
+  JOB_TAG,
+  LOGICAL_ID_TAG,
+  TEMPLATE_VERSION_TAG,
+  WARM_TAG,
+} from './tags.js';
 
 /** Everything that can happen to a member after `newRecord`. */
 export type MemberEvent =
@@ -378,6 +385,7 @@ const PLACE = [
   'zone',
   'subnet',
   'instanceType',
+  'imageId',
   'privateIp',
   'networkInterface',
   'spot',
@@ -388,7 +396,8 @@ const PLACE = [
 const placeOf = (read: InstanceDescription): Change => {
   const place: Record<string, unknown> = {};
   for (const key of PLACE) if (read[key] !== undefined) place[key] = read[key];
-  return place;
+  const templateVersion = read.tags[TEMPLATE_VERSION_TAG];
+  return templateVersion === undefined ? place : { ...place, templateVersion };
 };
 
 const equal = (a: unknown, b: unknown): boolean =>

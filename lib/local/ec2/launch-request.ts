@@ -40,9 +40,8 @@ const DEFAULT_TYPE = 'm1.small';
 /** Validates a request, with EC2's errors. It launches nothing. */
 export async function launchPlan(context: Ec2Context, given: RunInstancesRequest): Promise<LaunchPlan> {
   const world = context.world();
-  const input = given.LaunchTemplate
-    ? underneath(given, templateVersion(world, given.LaunchTemplate).data)
-    : given;
+  const base = given.LaunchTemplate && templateVersion(world, given.LaunchTemplate);
+  const input = base ? underneath(given, base.data) : given;
   // EC2 API Reference, RequestLaunchTemplateData: "with the RunInstances API … you can't specify InstanceRequirements".
   if ('InstanceRequirements' in input)
     throw invalidCombination('A launch template with InstanceRequirements cannot be used with RunInstances');
@@ -77,6 +76,12 @@ export async function launchPlan(context: Ec2Context, given: RunInstancesRequest
     throw refusal('InvalidKeyPair.NotFound', `The key pair '${input.KeyName}' does not exist`);
   }
   checkProfile(world, input);
+  const tags = tagsByResource(input.TagSpecifications);
+  // EC2 User Guide, "Launch EC2 instances using a launch template".
+  const templateTags = base && {
+    'aws:ec2launchtemplate:id': base.template.id,
+    'aws:ec2launchtemplate:version': String(base.version),
+  };
   return {
     input,
     least,
@@ -89,7 +94,7 @@ export async function launchPlan(context: Ec2Context, given: RunInstancesRequest
     ...(address === undefined ? {} : { address }),
     ...(onInterface === undefined ? {} : { onInterface }),
     securityGroups: findGroups(world, network.groups, input.SecurityGroups, subnets[0]?.vpc),
-    tags: tagsByResource(input.TagSpecifications),
+    tags: { ...tags, instance: { ...tags.instance, ...templateTags } },
   };
 }
 

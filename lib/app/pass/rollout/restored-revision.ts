@@ -1,18 +1,15 @@
-import type { Admission } from '../../../core/access/signature.js';
 import { contentHash } from '../../../core/base/content-hash.js';
 import { specHash } from '../../../core/base/ids.js';
 import type { Issue } from '../../../core/base/issue.js';
 import type { Json } from '../../../core/base/json.js';
 import { admissionOf } from '../../../core/revision/history.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { restorationLines, restorations } from '../../commit/restorations.js';
+import { type Restoration, restorationLines, restorations } from '../../commit/restorations.js';
 import { sharedTrust } from '../../shared-trust.js';
 import type { PassState } from '../pass-state.js';
 
-interface Restored {
+interface Restored extends Omit<Restoration, 'properties' | 'pins'> {
   readonly revision: Revision;
-  readonly admission: Admission;
-  readonly says: readonly string[];
 }
 
 /** The revision that a rollback to `good` would commit now. Nothing is written. */
@@ -27,7 +24,7 @@ export const restoredRevision = async (
     { record, good, current, now: runtime.clock.now() },
     await sharedTrust(runtime),
   )) {
-    const { properties, pins, admission } = candidate;
+    const { properties, pins, ...rest } = candidate;
     const parsed = parser.group(record.id, properties, true);
     if (!parsed.ok) {
       issues.push(...parsed.issues);
@@ -35,7 +32,7 @@ export const restoredRevision = async (
     }
     const stored = { id: record.id, properties, pins };
     const revision = parser.revision(stored, specHash(contentHash(stored as unknown as Json)), good.number);
-    return { revision, admission, says: restorationLines(candidate, issues) };
+    return { ...rest, revision, says: restorationLines(candidate, issues) };
   }
   // Not even the current allocation fits the target. A stored spec that cannot be parsed would stop every later pass.
   return {

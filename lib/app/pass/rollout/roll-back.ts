@@ -1,5 +1,6 @@
 import { lifecycle } from '../../../core/group/lifecycle.js';
 import type { Plan } from '../../../core/plan.js';
+import { keptMembers } from '../../../core/revision/kept-members.js';
 import { automaticTarget } from '../../../core/revision/rollback-target.js';
 import { blameText } from '../../../core/rollout.js';
 import { volumeResets } from '../../../core/volumes/wanted-shape.js';
@@ -24,7 +25,7 @@ export const rollBack = async (state: PassState, plan: Plan, reason: string): Pr
     specHash: target.specHash,
     revision: target.number,
   });
-  const { revision, admission, says } = await restoredRevision(state, good);
+  const { revision, admission, says, targetConfig } = await restoredRevision(state, good);
   const {
     specHash: hash,
     properties,
@@ -32,10 +33,26 @@ export const rollBack = async (state: PassState, plan: Plan, reason: string): Pr
     spec: { id, allocation },
   } = revision;
   if (hash !== good.specHash) await runtime.store.putSpec(hash, { id, properties, pins });
+  const rolledBackTo = keptMembers(group, {
+    revision,
+    before: state.revision,
+    restores: good.number,
+    targetConfig,
+  });
   const change = lifecycle(
     group,
     // A kept subnet changes the config hash, so the restored revision stands for the steady one.
-    { kind: 'rolled-back', good: revision, hash, allocation, admission, rollout, reason },
+    {
+      kind: 'rolled-back',
+      good: revision,
+      hash,
+      allocation,
+      admission,
+      rolledBackTo,
+      members: state.records,
+      rollout,
+      reason,
+    },
     now,
   );
   const failure = rollout.failure ?? { revision: rollout.to, why: reason };

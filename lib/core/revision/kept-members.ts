@@ -1,0 +1,71 @@
+/** A rollback replaces no member that runs its target's config and images (docs/internals/protocol/rollouts.md#rollbacks). */
+
+import type { ConfigHash } from '../base/ids.js';
+import type { GroupRecord } from '../group/group-record.js';
+import { type InstanceRecord, isPresent } from '../member/instance.js';
+import { hasImages, type RolledBackTo } from '../member/outdated.js';
+import type { Revision } from '../spec/group-spec.js';
+import { imageOf } from './candidate.js';
+import { wasRefreshedSince } from './history.js';
+import { originOf } from './origin.js';
+
+/** Each rollback that keeps another subnet adds a hash. */
+const MOST_HASHES = 8;
+
+interface Rollback {
+  /** The revision that the rollback commits, and the one that it replaces. */
+  readonly revision: Revision;
+  readonly before?: Revision | undefined;
+  readonly restores?: number | undefined;
+  /** The target's config hash, if a kept subnet has changed it. */
+  readonly targetConfig?: ConfigHash | undefined;
+}
+
+/** Describes the members that the group's next revision, a rollback, keeps. */
+export const keptMembers = (
+  group: GroupRecord,
+  { revision, before, restores = 0, targetConfig = revision.spec.configHash }: Rollback,
+): RolledBackTo => {
+  const earlier = group.rolledBackTo?.configHashes ?? [];
+  const hashes = [revision.spec.configHash, targetConfig, ...(earlier[0] === targetConfig ? earlier : [])];
+  const restart = group.history.findLast(
+    (it) => it.number > restores && ['restart', 'refresh'].includes(originOf(it)),
+  );
+  const hasOtherScript =
+    before?.spec.configHash === targetConfig &&
+    JSON.stringify(before.pins.prepared) !== JSON.stringify(revision.pins.prepared);
+  return {
+    revision: group.revision + 1,
+    configHashes: [...new Set(hashes)].slice(0, MOST_HASHES),
+    ...pinnedImages(revision),
+    // EC2 reports launch times in whole seconds.
+    ...(hasOtherScript && { before: Math.floor((restart?.at ?? 0) / 1000) * 1000 }),
+  };
+};
+
+const pinnedImages = (revision: Revision): Pick<RolledBackTo, 'images' | 'templateVersion'> => {
+  const { images, launchTemplateVersion: templateVersion } = revision.pins;
+  const resolved = Object.values(images);
+  const named = revision.pools.flatMap((pool) => imageOf(revision, pool) ?? []);
+  return {
+    ...(resolved.length > 0 && { images: [...new Set([...resolved, ...named])] }),
+    ...(templateVersion !== undefined && { templateVersion }),
+  };
+};
+
+/** Whether instances may have the target's config hash and other images. Only a restart replaces those. */
+export const hasOtherImages = (
+  group: GroupRecord,
+  target: Revision,
+  members: readonly InstanceRecord[],
+): boolean => {
+  const { configHash } = target.spec;
+  const wanted = pinnedImages(target);
+  return (
+    wasRefreshedSince(group, target.number, configHash) ||
+    members.some(
+      (it) =>
+        isPresent(it) && it.configHash === configHash && it.imageId !== undefined && !hasImages(it, wanted),
+    )
+  );
+};
