@@ -102,6 +102,8 @@ export interface OpenCommit {
     readonly limitsFallback?: true;
     /** The document is committed as a rollback. */
     readonly reverts?: true;
+    /** The document as it was written, if that rollback keeps `Max`. */
+    readonly document?: SpecHash;
     readonly mark?: DocumentMark;
     /** The index of its file in `admissions`. */
     readonly file?: number;

@@ -61,7 +61,7 @@ const restore = async (
   runtime: Runtime,
   params: Params<'Group.Rollback'>,
   { record, good, current }: Rollback,
-  { properties, pins, admission, says, targetConfig }: Restoration,
+  { properties, pins, admission, says, targetConfig, keepsMax }: Restoration,
 ): Promise<Committed> => {
   const specs = parseAll(runtime, [{ ID: record.id, Properties: properties }], true);
   // A kept subnet can restore the withdrawn config, whose rollout must still end.
@@ -77,6 +77,7 @@ const restore = async (
     pins,
     restores: good.number,
     targetConfig,
+    keepsMax,
     // The config hash does not cover pins, so only a restart replaces the instances.
     ...(resolvesOtherwise || keepsConfig ? { restart: true as const } : {}),
     says: [

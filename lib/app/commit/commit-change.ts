@@ -18,6 +18,7 @@ import { lackOfRoom } from './item-room.js';
 import type { Origin } from './origin.js';
 import type { Proposal } from './propose-commit.js';
 import { signedAtOf, uploadMark } from './signed-record.js';
+import { storeReverted } from './store-document.js';
 
 const ANSWERS_KEPT = 16;
 
@@ -38,7 +39,7 @@ export const changeOf = async (
     ...answersWith(record, request.requestId, committed),
     ...documentFields(record, request.origin, writtenIn(request, parsed), {
       revision: entry.number,
-      specHash: entry.specHash,
+      specHash: (await storeReverted(runtime, request.origin, writtenIn(request, parsed))) ?? entry.specHash,
     }),
     ...acknowledgedBy(proposal),
     ...signedAtOf(record, request.origin),
@@ -125,6 +126,7 @@ export const entryOf = (
   ...(runtime.by === undefined ? {} : { by: runtime.by }),
   ...(request.origin.restores === undefined ? {} : { restores: request.origin.restores }),
   ...(request.origin.name === 'rollback' && request.origin.stack && { ofStack: true }),
+  ...(request.origin.keepsMax && { keepsMax: true }),
   ...(request.origin.edited || request.origin.fromEditor ? { edited: true } : {}),
   ...(request.message === undefined ? {} : { message: request.message }),
   ...request.origin.admission,

@@ -1,7 +1,6 @@
-import { contentHash } from '../../core/base/content-hash.js';
 import { ConflictError } from '../../core/base/errors.js';
-import { type SpecHash, specHash } from '../../core/base/ids.js';
 import { mapInFlight } from '../../core/base/in-flight.js';
+import { getAt, setAt } from '../../core/base/json-path.js';
 import type { CommittedRevision, GroupRecord } from '../../core/group/group-record.js';
 import { isSameDocument, isSpecOf, markOf } from '../../core/revision/applied-document.js';
 import { withAdmission } from '../../core/revision/history.js';
@@ -14,11 +13,13 @@ import { claimed } from './acknowledge.js';
 import { documentFields } from './commit-change.js';
 import { answerTo, commitGroups } from './commit-groups.js';
 import { type CommitRequest, requestFor } from './commit-request.js';
+import { MAX } from './kept-max.js';
 import { lastApplied } from './last-applied.js';
 import { WRITES_AT_ONCE } from './open-commit.js';
 import { newestSignature } from './require-signed.js';
 import { signedAtOf } from './signed-record.js';
 import { hasRolledBackConfig, type Skipped, skippedAnswer } from './skipped-answer.js';
+import { storeDocument } from './store-document.js';
 import { isStale } from './upload-order.js';
 
 const MAX_ATTEMPTS = 4;
@@ -132,14 +133,6 @@ const isRecorded = ({ record: { applied, skippedDelete }, origin }: Skipped): bo
   );
 };
 
-/** 0.6.0 stored only the hashes of a document. This spec is only compared and never launched, so it needs no pins. */
-const storeDocument = async ({ store }: Runtime, { spec, properties }: ParsedSpec): Promise<SpecHash> => {
-  const stored = { id: spec.id, properties, pins: { images: {}, subnets: [] } };
-  const hash = specHash(contentHash(stored));
-  await store.putSpec(hash, stored);
-  return hash;
-};
-
 /** Signatures cover the revisions that are this document at any size, and never somebody's later edit. */
 const signedHistory = (
   { store }: Runtime,
@@ -149,8 +142,10 @@ const signedHistory = (
     record.history.map(async (entry) => {
       const stored =
         entry.number < applied.revision ? undefined : await store.spec(record.id, entry.specHash);
-      return stored && isSpecOf(written.properties, stored.properties)
-        ? withAdmission(entry, admission)
-        : entry;
+      const own =
+        stored && entry.reverts && entry.keepsMax
+          ? setAt(stored.properties, MAX, getAt(written.properties, MAX))
+          : stored?.properties;
+      return own && isSpecOf(written.properties, own) ? withAdmission(entry, admission) : entry;
     }),
   );

@@ -12,9 +12,10 @@ import { checkInstancePlugin } from './check/check-instance-plugin.js';
 import type { Findings } from './findings.js';
 import { keepEncryption } from './keep-encryption.js';
 import { keepSize } from './keep-size.js';
+import { withKeptMax } from './kept-max.js';
 import { lastApplied, wasSizeRolledBack } from './last-applied.js';
 import { lookUpNames } from './look-up-names.js';
-import type { Origin } from './origin.js';
+import { type Origin, rollsBack } from './origin.js';
 import { preparePlugins } from './prepare-plugins.js';
 
 /** The revision that a commit would store, and the state that it was derived from. */
@@ -24,7 +25,7 @@ export interface Draft {
   readonly written: ParsedSpec;
   /** With `--changed`: the document that this one follows. */
   readonly applied?: AppliedDocument;
-  /** The document with the size and the encryption step that it takes over from the current revision. */
+  /** The document with the size, a rollback's `Max` and the encryption step that it takes over from the current revision. */
   readonly parsed: ParsedSpec;
   readonly record: GroupRecord | undefined;
   /** The stored revision, also of a group that is not watched. */
@@ -69,7 +70,11 @@ export const draftRevision = async (
     applied !== undefined &&
     applied.allocation === origin.mark?.allocation &&
     !(await wasSizeRolledBack(runtime, record, applied));
-  const { parsed, ...size } = keepSize(runtime, encryption.parsed, {
+  const max =
+    record && before && rollsBack(origin)
+      ? withKeptMax(runtime, encryption.parsed, record, before)
+      : undefined;
+  const { parsed, ...size } = keepSize(runtime, max?.parsed ?? encryption.parsed, {
     record,
     current,
     origin,
@@ -104,7 +109,7 @@ export const draftRevision = async (
     flavorPreparation,
   };
   return {
-    origin,
+    origin: max ? { ...origin, keepsMax: true, says: [...(origin.says ?? []), max.line] } : origin,
     written,
     applied,
     parsed,

@@ -63,7 +63,8 @@ export const finishCommit = async (own: Runtime, id: string, invocation: Invocat
 };
 
 const originOf = (commit: OpenCommit, { id, pins }: Proposal['stored'], limitsFallback?: true) => {
-  const { file, documentSize, mark, reverts } = commit.groups.find((group) => group.id === id) ?? {};
+  const { file, documentSize, mark, reverts, document } =
+    commit.groups.find((group) => group.id === id) ?? {};
   const admission = file === undefined ? commit.admission : commit.admissions?.[file];
   return {
     name: commit.origin,
@@ -71,7 +72,8 @@ const originOf = (commit: OpenCommit, { id, pins }: Proposal['stored'], limitsFa
     mark,
     ...(admission === undefined ? {} : { admission }),
     pins,
-    resumed: { documentSize, reverts },
+    resumed: { documentSize, reverts, document },
+    ...(document && { keepsMax: true as const }),
     says: ['Written later: the function of this commit was cut off'],
   };
 };

@@ -1,8 +1,10 @@
-import { inFlight } from '../../core/base/in-flight.js';
+import { inFlight, mapInFlight } from '../../core/base/in-flight.js';
 import type { OpenCommit } from '../../ports/group-store.js';
 import type { Runtime } from '../runtime.js';
+import { writtenIn } from './commit-change.js';
 import type { CommitRequest } from './commit-request.js';
 import type { Proposal } from './propose-commit.js';
+import { storeReverted } from './store-document.js';
 
 /** The maximum number of concurrent writes in one commit. */
 export const WRITES_AT_ONCE = 25;
@@ -17,12 +19,16 @@ const WRITING_MS = 60_000;
 export const openCommit = async (
   runtime: Runtime,
   proposals: readonly Proposal[],
-  { origin, requestId, message, signed, marks }: CommitRequest,
+  request: CommitRequest,
 ): Promise<OpenCommit | undefined> => {
+  const { origin, requestId, message, signed, marks } = request;
   const changing = proposals.filter(({ changed }) => changed);
   if (changing.length < 2) return undefined;
   await inFlight(WRITES_AT_ONCE, changing, ({ revision, stored }) =>
     runtime.store.putSpec(revision.specHash, stored),
+  );
+  const documents = await mapInFlight(WRITES_AT_ONCE, changing, (it) =>
+    storeReverted(runtime, it.origin, writtenIn(request, it.parsed)),
   );
   const startedAt = runtime.clock.now();
   const admissions = [
@@ -48,7 +54,10 @@ export const openCommit = async (
     startedAt,
     until: startedAt + WRITING_MS + MARGIN_MS,
     groups: changing.map(
-      ({ parsed, record, revision, fallbackLimit, barredConfigs, documentSize, origin: { reverts } }) => ({
+      (
+        { parsed, record, revision, fallbackLimit, barredConfigs, documentSize, origin: { reverts } },
+        at,
+      ) => ({
         id: parsed.spec.id,
         specHash: revision.specHash,
         before: record?.revision ?? 0,
@@ -56,6 +65,7 @@ export const openCommit = async (
         ...(documentSize === undefined ? {} : { documentSize }),
         ...((fallbackLimit ?? barredConfigs) === undefined ? {} : { limitsFallback: true as const }),
         ...(reverts === undefined ? {} : { reverts: true as const }),
+        ...(documents[at] && { document: documents[at] }),
         ...fileOf(parsed),
         ...markOf(parsed),
       }),

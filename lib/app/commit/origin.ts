@@ -1,5 +1,5 @@
 import type { Admission } from '../../core/access/signature.js';
-import type { ConfigHash } from '../../core/base/ids.js';
+import type { ConfigHash, SpecHash } from '../../core/base/ids.js';
 import { GROUPS_PREFIX, PROPOSED_PREFIX } from '../../core/deployment.js';
 import type { DocumentMark } from '../../core/revision/applied-document.js';
 import type { OriginName } from '../../core/revision/origin.js';
@@ -25,6 +25,8 @@ export interface Origin {
   readonly restores?: number;
   /** Its config hash, if a kept subnet changes that. */
   readonly targetConfig?: ConfigHash;
+  /** The rollback keeps `Scaling.Max`. */
+  readonly keepsMax?: true;
   /** The signatures or exemption that admit the commit, where signing is required. */
   readonly admission?: Admission;
   /** Why other signatures do not count. */
@@ -44,7 +46,11 @@ export interface Origin {
   /** The document is committed as a rollback, with these images. It is checked like any other document. */
   readonly reverts?: Pins;
   /** The commit finishes an interrupted one, whose stored spec may hold another size than its document did. */
-  readonly resumed?: { readonly documentSize: number | undefined; readonly reverts?: true };
+  readonly resumed?: {
+    readonly documentSize: number | undefined;
+    readonly reverts?: true;
+    readonly document?: SpecHash;
+  };
   /** The commit is a stack's update, or its rollback: then with the updates that stay in force, and the `Size` of its template. */
   readonly stack?:
     | { readonly update: StackUpdate; readonly declaration?: Declaration | undefined }

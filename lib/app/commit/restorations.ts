@@ -4,7 +4,6 @@ import type { Issue } from '../../core/base/issue.js';
 import type { Json } from '../../core/base/json.js';
 import { agreeAt, getAt } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { holdInForce } from '../../core/plan/desired-size.js';
 import { admissionOf, wasScaledSince } from '../../core/revision/history.js';
 import { keptSubnets } from '../../core/revision/kept-subnets.js';
 import {
@@ -22,8 +21,8 @@ import { keyNames } from '../../core/text/key-names.js';
 import { plainText } from '../../core/text/plain-text.js';
 import { plural } from '../../core/text/plural.js';
 import type { Runtime } from '../runtime.js';
-import { sizedNow } from '../window/limits-in-force.js';
 import { endedBy } from './commit-rules.js';
+import { keptMax } from './kept-max.js';
 import { readSteps } from './read-steps.js';
 
 /** A spec that a rollback can commit. */
@@ -33,6 +32,8 @@ export interface Restoration {
   readonly admission: Admission;
   /** The target's config hash, if a kept subnet changes it. */
   readonly targetConfig?: ConfigHash;
+  /** The target's `Max` is below the size in force. */
+  readonly keepsMax?: true;
   /** Plan lines that list the values that differ from the target's. */
   readonly says: readonly string[];
   /** The later changes are dropped, because every spec that keeps them is invalid. */
@@ -117,23 +118,6 @@ const keepingSigned = (
   };
 };
 
-/** Keeps the current `Max` if the restored one is below the size in force. A kept size that has no `Max` now gets none. */
-const keptMax = (
-  { record, current, now }: Rollback,
-  restored: Json,
-  keepsSize: boolean,
-): readonly KeptValue[] => {
-  const path = ['Scaling', 'Max'];
-  const max = getAt(restored, path);
-  // No pass may have applied a new hold yet.
-  const scaled = holdInForce(record, now) ?? record.scaled;
-  const size = declaredSize(sizedNow(current, now, { ...record, scaled }).spec.allocation);
-  if (typeof max !== 'number' || max >= size) return [];
-  const { scaling } = current.spec;
-  if (scaling === undefined) return keepsSize ? [{ path: ['Scaling'], value: undefined }] : [];
-  return scaling.max > max ? [{ path, value: scaling.max }] : [];
-};
-
 const restoration = (rollback: Rollback, keepsSize: boolean, later: readonly KeptValue[]): Restoration => {
   const { record, good, current } = rollback;
   const { allocation } = current.spec;
@@ -158,6 +142,7 @@ const restoration = (rollback: Rollback, keepsSize: boolean, later: readonly Kep
       ? { ...good.pins, subnets, interfaces: places }
       : { ...good.pins, ...(placed && { subnets: placed.subnets }) },
     admission: admissionOf(record, good.number),
+    ...(keptMax(rollback, good.properties).length > 0 && { keepsMax: true }),
     ...(placed && { targetConfig: good.spec.configHash }),
     says: [
       ...(keepsSize ? [`Keeps ${plural(size, 'instance')}: scaled since revision ${good.number}`] : []),

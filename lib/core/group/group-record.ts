@@ -48,6 +48,8 @@ export interface CommittedRevision extends Admission {
   readonly imagesLeft?: true;
   /** The restart found other images; absent before 0.8.0. */
   readonly newImages?: true;
+  /** The rollback kept `Scaling.Max`, because the size in force needed it. */
+  readonly keepsMax?: true;
   /** The rollback is a stack's; absent before 0.8.0. */
   readonly ofStack?: true;
   /** The revision that a user's rollback restored; absent before 0.4.0. */

@@ -27,6 +27,7 @@ interface RolledBack {
   /** By default, that of `good`. */
   readonly admission?: Admission;
   readonly rolledBackTo?: RolledBackTo;
+  readonly keepsMax?: true;
   readonly members?: readonly InstanceRecord[];
   readonly rollout: Rollout;
   readonly reason: string;
@@ -106,7 +107,7 @@ const resetAfterDestroy = (record: GroupRecord, revision: number, now: Instant):
 
 const rolledBack = (
   group: GroupRecord,
-  { good, hash, allocation, admission, rolledBackTo, members = [], rollout, reason }: RolledBack,
+  { good, hash, allocation, admission, rolledBackTo, keepsMax, members = [], rollout, reason }: RolledBack,
   now: Instant,
 ): RevisionChange => {
   const number = group.revision + 1;
@@ -116,6 +117,7 @@ const rolledBack = (
     configHash: good.spec.configHash,
     at: now,
     origin: 'rollback',
+    ...(keepsMax && { keepsMax }),
     ...(admission ?? admissionOf(group, good.number)),
   };
   // After a `Refresh` both revisions have one config hash, and only a restart replaces the instances of the failed one.

@@ -15,8 +15,10 @@ import { keyNames } from '../../../core/text/key-names.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { Findings } from '../findings.js';
+import { MAX } from '../kept-max.js';
 import { appliedProperties } from '../last-applied.js';
 import { readSteps } from '../read-steps.js';
+import { loweredMax } from './lowered-max.js';
 import { type ConflictLine, undoneStop, undoneUnwatch } from './undone-acts.js';
 
 const ALLOW = '"Allow": ["overwrite"]';
@@ -90,14 +92,19 @@ const overwrittenValues = async (
     const paths = changedPaths(current.properties, parsed.properties).filter(isSetting);
     return paths.length === 0 ? [] : [{ change: 'the restored spec', paths }];
   }
-  const conflicts = await findConflicts(runtime, record, commit);
-  return (
-    conflicts &&
-    [...new Set(conflicts.map(({ step }) => step))].map((step) => ({
-      change: changeText(step),
-      paths: conflicts.filter((it) => it.step === step).map(({ path }) => path),
-    }))
-  );
+  const found = await findConflicts(runtime, record, commit);
+  const rollback = loweredMax(record, commit);
+  if (found === undefined && rollback === undefined) return undefined;
+  const conflicts = [
+    ...(found ?? [])
+      .filter(({ path }) => rollback === undefined || path.join() !== MAX.join())
+      .map(({ step, path }) => ({ change: changeText(step), path })),
+    ...(rollback ? [{ change: describeChange(rollback), path: MAX }] : []),
+  ];
+  return [...new Set(conflicts.map(({ change }) => change))].map((change) => ({
+    change,
+    paths: conflicts.filter((it) => it.change === change).map(({ path }) => path),
+  }));
 };
 
 const findConflicts = async (

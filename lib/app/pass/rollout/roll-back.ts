@@ -25,7 +25,7 @@ export const rollBack = async (state: PassState, plan: Plan, reason: string): Pr
     specHash: target.specHash,
     revision: target.number,
   });
-  const { revision, admission, says, targetConfig } = await restoredRevision(state, good);
+  const { revision, admission, says, targetConfig, keepsMax } = await restoredRevision(state, good);
   const {
     specHash: hash,
     properties,
@@ -49,6 +49,7 @@ export const rollBack = async (state: PassState, plan: Plan, reason: string): Pr
       allocation,
       admission,
       rolledBackTo,
+      keepsMax,
       members: state.records,
       rollout,
       reason,

@@ -1,0 +1,22 @@
+import type { CommittedRevision, GroupRecord } from '../../../core/group/group-record.js';
+import { isFromDocument } from '../../../core/revision/history.js';
+import type { CommitEffects } from '../commit-effects.js';
+import { lastFile } from '../last-applied.js';
+
+/** The rollback whose kept `Max` a document lowers. The withdrawn file has that `Max` too, so a comparison with it finds nothing. */
+export const loweredMax = (
+  record: GroupRecord,
+  { current, parsed }: CommitEffects,
+): CommittedRevision | undefined => {
+  const [live, next] = [current?.spec.scaling, parsed.spec.scaling];
+  const rollback = record.history.find(({ keepsMax }) => keepsMax);
+  if (rollback === undefined || live === undefined || next === undefined || next.max >= live.max)
+    return undefined;
+  const file = lastFile(record);
+  const last =
+    file?.revision ?? record.history.find((it) => it !== rollback && isFromDocument(it))?.number ?? 0;
+  // A file that only copies the kept value makes no revision.
+  const isAccepted =
+    last > rollback.number || (last === rollback.number && file?.specHash === rollback.specHash);
+  return isAccepted ? undefined : rollback;
+};
