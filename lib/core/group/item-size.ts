@@ -190,6 +190,7 @@ const BOUNDS: { readonly [Key in ListAttribute]: Bound<Key> | 'claimed' | 'few' 
   stackUpdates: 'few',
   triedImages: 'few',
   barredConfigs: 'few',
+  rolledBackTo: 'few',
 };
 
 /** A short list has room for whole texts. */

@@ -246,6 +246,12 @@ const lists = (claims: Claims, terminations: number) => {
     finished: many(HISTORY_KEPT + 5, Number),
     untried: many(HISTORY_KEPT + 5, Number),
     triedImages: many(8, instance),
+    rolledBackTo: {
+      revision: 1,
+      configHashes: Array(8).fill('f'.repeat(64)),
+      images: Array(4).fill('ami-0123456789abcdef0'),
+      templateVersion: '10000',
+    },
     barredConfigs: many(15, hash),
     stackResources: many(STACK_RESOURCES_KEPT, () => ({
       id: 'f'.repeat(32),
