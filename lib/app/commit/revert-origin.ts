@@ -19,8 +19,7 @@ export const revertOrigin = async (
   const target = 'why' in usual || usual.configHash !== spec.configHash ? leftForNewer(record) : usual;
   if (target?.configHash !== spec.configHash || record.configHash === spec.configHash) return undefined;
   const isRefused =
-    origin.resumed?.reverts ||
-    (begins && (await checkAlarms(runtime, spec.updating.alarms, spec.id)).issues?.length);
+    origin.resumed?.reverts || (begins && (await checkAlarms(runtime, spec.updating.alarms)).issues?.length);
   const stored = isRefused
     ? await readableRevision(runtime, { id: record.id, specHash: target.specHash, revision: target.number })
     : undefined;

@@ -40,6 +40,7 @@ import { explainVolumes } from './explain/explain-volumes.js';
 import { explainWarm } from './explain/explain-warm.js';
 import { type Findings, mergeFindings } from './findings.js';
 import { rollsBack } from './origin.js';
+import { rollbackAdvice } from './rollback-advice.js';
 
 type Check = (
   commit: CommitEffects,
@@ -120,8 +121,14 @@ const CHECKS = {
   hooks: ({ before, revision }, runtime) => checkHooks(runtime, before, revision),
   flavorValidation: ({ found }) => found.flavorValidation,
   // A rollback watches no alarms: it reverts the change that raised them.
-  alarms: ({ begins, origin, parsed }, runtime) =>
-    begins && !rollsBack(origin) ? checkAlarms(runtime, parsed.spec.updating.alarms, parsed.spec.id) : {},
+  alarms: ({ begins, origin, parsed, record }, runtime) =>
+    begins && !rollsBack(origin)
+      ? checkAlarms(
+          runtime,
+          parsed.spec.updating.alarms,
+          rollbackAdvice(runtime, record, parsed.spec.configHash),
+        )
+      : {},
   clusterCommands: ({ before, revision }) => ({ warnings: commandWarnings(before, revision) }),
   compaction: (commit, runtime) => ({ says: explainCompaction(commit, runtime) }),
   observeOnly: ({ revision }, runtime) => ({ warnings: observedWarnings(runtime, revision) }),

@@ -7,17 +7,18 @@ import type { Findings } from '../findings.js';
 /**
  * Reads a rollout's alarms before it begins. An alarm in ALARM refuses the commit, because the rollout would fail for a fault
  * that it did not cause. An alarm that is not known to be OK would only delay the rollout, so it gives a warning.
+ * `rollback` is the refusal's advice.
  */
 export const checkAlarms = async (
   { alarmReader }: Pick<Runtime, 'alarmReader'>,
   names: readonly string[],
-  group: string,
+  rollback?: string,
 ): Promise<Findings> => {
   if (names.length === 0) return { issues: [], warnings: [] };
   try {
     const states = await alarmReader.states(names);
     return {
-      issues: alarmIssues(names, states, group),
+      issues: alarmIssues(names, states, rollback),
       warnings: names.flatMap((name) => alarmWarnings(name, states)),
     };
   } catch (error) {
@@ -32,14 +33,14 @@ export const checkAlarms = async (
 const alarmIssues = (
   names: readonly string[],
   states: ReadonlyMap<string, AlarmState>,
-  group: string,
+  rollback: string | undefined,
 ): readonly Issue[] =>
   names.flatMap((name, index) =>
     states.get(name) === 'ALARM'
       ? [
           {
             path: `Properties.Updating.Alarms[${index}]`,
-            message: `alarm "${name}" is in ALARM: wait until it is OK, or remove it; to undo a release, run holdfast group rollback ${group}`,
+            message: `alarm "${name}" is in ALARM: wait until it is OK, or remove it${rollback === undefined ? '' : `; ${rollback}`}`,
           },
         ]
       : [],

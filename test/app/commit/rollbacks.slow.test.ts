@@ -1,0 +1,102 @@
+import { describe, expect, it } from 'vitest';
+import type { SpecDocument } from '../../../lib/app/api-types.js';
+import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import { sampleInstance } from '../../contract/sample-group.js';
+import { call } from '../../support/direct-api.js';
+import { directGroup, ID } from '../../support/direct-group.js';
+import { cattle } from '../../support/scenario/scenario-specs.js';
+
+const { api, commit, converge, record, run, scale, stored, use } = directGroup();
+
+const web = (image: string, Max = 3, team = 'x') =>
+  cattle(ID, 2, {
+    run: { ImageId: `ami-0${image}` },
+    properties: { Scaling: { Min: 1, Max }, Tags: { team }, Updating: { Alarms: ['errors'] } },
+  });
+const merge = (spec: SpecDocument) => commit(spec, { OnlyChanged: true, Strict: true });
+const alarm = (state: 'OK' | 'ALARM') =>
+  use({ alarmReader: { states: async () => new Map([['errors', state]]) } });
+
+const MEMBER = sampleInstance({ state: 'running' });
+
+const rolled = async () => {
+  const { configHash } = await record();
+  await run(({ store }) => store.putInstances(ID, [{ ...MEMBER, configHash }], 0));
+  await converge();
+};
+
+const alarmAfter = async (...specs: readonly SpecDocument[]) => {
+  alarm('OK');
+  for (const spec of specs) {
+    await merge(spec);
+    await rolled();
+  }
+  alarm('ALARM');
+};
+
+describe("an alarm's refusal", () => {
+  it('names no rollback if there is none', async () => {
+    await alarmAfter(web('a'));
+    await expect(merge(web('b'))).rejects.toThrow(/or remove it$/);
+  });
+
+  it('names a revision after a rollback', async () => {
+    await alarmAfter(web('a'), web('b'), web('c'));
+    await expect(merge(web('d'))).rejects.toThrow(/run holdfast group rollback web$/);
+    await api('Group.Rollback', { ID });
+    await expect(merge(web('a'))).rejects.toThrow(/run holdfast group rollback web 1$/);
+  });
+
+  it('meets a stale job again once the older file has undone it', async () => {
+    await alarmAfter(web('a'), web('b'), web('a'));
+    await merge(web('b'));
+    await rolled();
+    await expect(api('Group.Rollback', { ID })).rejects.toThrow(/holdfast group rollback web 3$/);
+    expect((await merge(web('a')))?.Plan).toContain('rollback to revision 3');
+    await rolled();
+    await expect(merge(web('b'))).rejects.toThrow('is in ALARM');
+  });
+});
+
+const interrupted = () =>
+  run(async (runtime) => {
+    const store = { ...runtime.store, command: () => Promise.reject(new Error('killed')) };
+    const params = { Specs: [web('a'), cattle('api', 1)], OnlyChanged: true };
+    await expect(call({ ...runtime, store }, 'Group.CommitGroups', params)).rejects.toThrow('killed');
+    for (const open of await store.openCommits()) {
+      await store.putOpenCommit(open.id, { ...open, until: 0 });
+      await finishCommit(runtime, open.id, { deadline: open.until } as never);
+    }
+  });
+
+it.each([
+  ['the command', () => api('Group.Rollback', { ID })],
+  ['a revert', () => merge(web('a'))],
+  ['an interrupted revert', interrupted],
+])('the Max that %s has kept is a conflict until a file has copied it', async (_, rollBack) => {
+  await alarmAfter(web('a'), web('b', 8));
+  await scale(7);
+  await rollBack();
+  await rolled();
+  expect((await stored()).Properties).toMatchObject({ Allocation: { Size: 7 }, Scaling: { Max: 8 } });
+  await expect(merge(web('a', 3, 'y'))).rejects.toThrow(
+    /Undoes the rollback .*conflict at Scaling.Max \(live: 8\)/,
+  );
+  expect((await merge(web('a', 8)))?.Warnings).toEqual([]);
+  expect((await merge(web('a', 7)))?.Changed).toBe(true);
+});
+
+it('new signatures of a reverted file cover its revision with the kept Max', async () => {
+  await alarmAfter(web('a'), web('b', 8));
+  await scale(7);
+  await merge(web('a'));
+  const ada = { key: 'SHA256:a', name: 'ada' };
+  const examine = () => ({ signatures: [{ ...ada, at: 1 }], rejected: [], misused: false });
+  use({ signers: { threshold: 1, keys: [ada], examine } });
+  await api('Group.CommitGroups', {
+    Document: JSON.stringify(web('a')),
+    Signatures: ['ada'],
+    OnlyChanged: true,
+  });
+  expect((await record()).history[0]).toMatchObject({ number: 4, signatures: [ada] });
+});
