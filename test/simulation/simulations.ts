@@ -4,6 +4,7 @@ import { clusters } from './clusters/row.js';
 import { lastCopy } from './last-copy/row.js';
 import { leader } from './leader/row.js';
 import { plugins } from './plugins/row.js';
+import { rollbacks } from './rollbacks/row.js';
 import { series } from './runner/row.js';
 import type { Simulation } from './simulation.js';
 
@@ -23,6 +24,7 @@ export const SIMULATIONS: Readonly<Record<string, Simulation>> = {
   'leader-data': leader('data', 'a cluster with a leader has stale or damaged volumes'),
   alarms,
   'last-copy': lastCopy,
+  rollbacks,
   clusters,
   calls,
 };

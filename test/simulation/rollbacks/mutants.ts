@@ -1,0 +1,86 @@
+import type { AnyMutant } from '../simulation.js';
+import type { StoryName } from './stories.js';
+import type { Rule } from './witness.js';
+
+export const ROLLBACK_MUTANTS: readonly (AnyMutant & { readonly story: StoryName; readonly rule: Rule })[] = [
+  {
+    name: "limit a rollback's launches like a release's",
+    file: 'lib/core/plan/launch/rollback-room.ts',
+    find: 'room: Number.POSITIVE_INFINITY',
+    replace: 'room: roll.room',
+    story: 'growth during a rollback',
+    rule: 'launches',
+  },
+  {
+    name: 'keep a withdrawn release as the steady revision',
+    file: 'lib/core/group/commit-fields.ts',
+    find: '? steadyForRelease(record)',
+    replace: '? record.steady',
+    story: 'a broken fix interrupts a rollback',
+    rule: 'launches',
+  },
+  {
+    name: 'forget that a rollback withdrew a refresh',
+    file: 'lib/core/revision/revision-standing.ts',
+    find: '(entry.left || entry.imagesLeft)',
+    replace: 'entry.left',
+    story: 'a fix interrupts the rollback of a refresh',
+    rule: 'launches',
+  },
+  {
+    name: 'take a restart with new images for no release',
+    file: 'lib/core/revision/origin.ts',
+    find: ' || entry.newImages === true',
+    replace: '',
+    story: 'a restart follows a rollback',
+    rule: 'target',
+  },
+  {
+    name: 'refuse the file that a stale job has left',
+    file: 'lib/core/revision/rollback-target.ts',
+    find: 'step?.reverts || step?.ofStack',
+    replace: 'step?.ofStack',
+    story: 'a stale job passes the alarm',
+    rule: 'target',
+  },
+  {
+    name: 'refuse the second revert of a stack',
+    file: 'lib/core/revision/rollback-target.ts',
+    find: 'step?.reverts || step?.ofStack',
+    replace: 'step?.reverts',
+    story: 'a stack rolls back its revert',
+    rule: 'target',
+  },
+  {
+    name: 'restart every member in the rollback of a refresh',
+    file: 'lib/core/member/outdated.ts',
+    find: ' && !runsTarget(member, declared)',
+    replace: '',
+    story: 'the refresh of pets fails',
+    rule: 'untouched',
+  },
+  {
+    name: 'keep the members of a withdrawn image',
+    file: 'lib/core/member/outdated.ts',
+    find: 'hasImages(member, target) &&',
+    replace: '',
+    story: 'a restart follows a rollback',
+    rule: 'target',
+  },
+  {
+    name: 'apply the Max of a reverted file',
+    file: 'lib/app/commit/draft-revision.ts',
+    find: 'rollsBack(origin)',
+    replace: "origin.name === 'rollback'",
+    story: 'a revert lowers Max',
+    rule: 'max',
+  },
+  {
+    name: 'let the next file lower a kept Max',
+    file: 'lib/app/commit/check/lowered-max.ts',
+    find: 'isAccepted ? undefined : rollback',
+    replace: 'undefined',
+    story: 'a rollback lowers Max',
+    rule: 'max',
+  },
+];

@@ -1,0 +1,96 @@
+import type { InstanceSight } from '../../../lib/local/ec2/index.js';
+import { ID } from '../../support/scenario/scenario-rollouts.js';
+import type { World } from '../../support/world.js';
+import type { Finding } from '../simulation.js';
+
+export type Rule = 'target' | 'launches' | 'untouched' | 'max';
+
+/** A config, by the version that its instances carry as a tag, and an image. */
+export interface Release {
+  readonly version: number;
+  readonly image: string;
+}
+
+type Instance = Pick<InstanceSight, 'tags' | 'imageId'>;
+
+export const nameOf = ({ version, image }: Release): string => `version ${version} on ${image}`;
+const releaseOf = ({ tags, imageId }: Instance): string =>
+  nameOf({ version: Number(tags.version), image: imageId });
+export const runs = (instance: Instance, release: Release): boolean =>
+  releaseOf(instance) === nameOf(release);
+
+/** Holds a rollback's promises. It reads the cloud and is told the user's commands, but never reads the control plane's records. */
+export class Witness {
+  readonly violations: Finding[] = [];
+  readonly #world: World;
+  readonly #ended = new Set<string>();
+  /** The releases that have filled the group and that no rollback has withdrawn, oldest first. */
+  #worked: Release[] = [];
+  /** The release that the group has to end with. */
+  wanted: Release;
+  size: number;
+  /** Set from a rollback until the next release. `failing` is the release that `OnFailure` withdraws. */
+  rollback: { readonly failing?: Release } | undefined;
+
+  constructor(world: World, first: Release, size: number) {
+    this.#world = world;
+    this.wanted = first;
+    this.size = size;
+    world.books.onChange((booked, before) => {
+      const entry = { ...booked, tags: booked.tagsAtLaunch };
+      if (this.rollback === undefined) return;
+      const { failing } = this.rollback;
+      const isOfTarget = runs(entry, this.wanted);
+      if (before === undefined && !isOfTarget && !(failing && runs(entry, failing)))
+        this.fail(
+          'launches',
+          `${entry.id} gets ${releaseOf(entry)}, and the target is ${nameOf(this.wanted)}`,
+        );
+      if (!isOfTarget || entry.endedAt === before?.endedAt || this.#ended.has(entry.id)) return;
+      // The end of a spare leaves no place empty.
+      const others = world.members(ID).filter(({ id }) => id !== entry.id);
+      if (others.length < this.size) this.fail('untouched', `${entry.id} runs the target, and is replaced`);
+    });
+  }
+
+  fail(rule: Rule, message: string): void {
+    this.violations.push({ rule, message });
+  }
+
+  /** The last other release that worked. */
+  get target(): Release | undefined {
+    return this.#worked.findLast((it) => nameOf(it) !== nameOf(this.wanted));
+  }
+
+  hasWorked(release: Release): boolean {
+    return this.#worked.includes(release);
+  }
+
+  terminatedByUser(id: string): void {
+    this.#ended.add(id);
+  }
+
+  released(release: Release): void {
+    this.wanted = release;
+    this.rollback = undefined;
+  }
+
+  /** A rollback to another config withdraws this config with all its images. */
+  rolledBack(target: Release, failing?: Release): void {
+    const { version, image } = this.wanted;
+    this.#worked = this.#worked.filter(
+      (it) => it.version !== version || (version === target.version && it.image !== image),
+    );
+    this.wanted = target;
+    this.rollback = { failing };
+  }
+
+  /** The group has had time to converge. */
+  settled(): void {
+    const members = this.#world.members(ID);
+    if (!members.every((it) => runs(it, this.wanted)))
+      this.fail('target', `the group runs ${members.map(releaseOf).join(', ')}, not ${nameOf(this.wanted)}`);
+    if (members.length < this.size) this.fail('max', `${members.length} of ${this.size} members are left`);
+    this.#worked.push(this.wanted);
+  }
+}
