@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
+import { documentReader } from '../../../lib/config/document-reader.js';
+import { flavorRegistry } from '../../../lib/flavors/index.js';
 import { sampleInstance } from '../../contract/sample-group.js';
 import { call } from '../../support/direct-api.js';
 import { directGroup, ID } from '../../support/direct-group.js';
@@ -92,7 +94,7 @@ it('new signatures of a reverted file cover its revision with the kept Max', asy
   await merge(web('a'));
   const ada = { key: 'SHA256:a', name: 'ada' };
   const examine = () => ({ signatures: [{ ...ada, at: 1 }], rejected: [], misused: false });
-  use({ signers: { threshold: 1, keys: [ada], examine } });
+  use({ readDocument: documentReader(flavorRegistry()), signers: { threshold: 1, keys: [ada], examine } });
   await api('Group.CommitGroups', {
     Document: JSON.stringify(web('a')),
     Signatures: ['ada'],
