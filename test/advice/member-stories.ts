@@ -63,6 +63,17 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     shows: /3 members fail or are silent, all in eu-west-1c/,
     steps: ['evacuate --zone eu-west-1c --reason failing'],
   },
+  'one-zone': {
+    group: spreadCattle(ID, 3),
+    begin: async (world) => {
+      for (const Zone of ['eu-west-1a', 'eu-west-1b'])
+        await world.api('Group.Evacuate', { Zone, Reason: 'test', For: '10m' });
+      return { edit: { 'Repair.Rebalance': true } };
+    },
+    isNotice: true,
+    staysConverged: true,
+    steps: ['edit Repair.Rebalance'],
+  },
   'zone-avoided': {
     group: spreadCattle(ID, 6, { properties: { Repair: { Grace: '2m' } } }),
     begin: (world) => {

@@ -196,3 +196,17 @@ for (const [name, flavor] of [
       expect(site.launches()).toBe(2);
     },
   );
+
+story(
+  'a group without Repair.Rebalance stays, and gets a notice once a member could move',
+  { keys: { Repair: {} } },
+  async (site, world) => {
+    expect((await holdfast(world, 'status')).out).not.toContain('Repair.Rebalance');
+    await world.advance(600);
+    expect(await holdfast(world, 'status')).toMatchObject({
+      exitCode: 0,
+      out: expect.stringContaining('Repair.Rebalance'),
+    });
+    expect(site.launches()).toBe(0);
+  },
+);

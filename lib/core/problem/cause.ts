@@ -34,6 +34,7 @@ export type MemberCause =
   | 'many-failures'
   | 'zone-failing'
   | 'zone-avoided'
+  | 'one-zone'
   /** Spot instances are reclaimed again and again before they are healthy. */
   | 'spot-reclaimed'
   /** Young instances keep failing, being terminated outside Holdfast, or being replaced although they work. */

@@ -14,6 +14,7 @@ import { retainedProblem } from '../remove/retention-limit.js';
 import { inBucket, launchOrders, type Situation, sizeOf, staying } from '../situation.js';
 import { spotReclaimed } from '../spot/reclaimed-boots.js';
 import { startDenied } from '../warm/denied-start.js';
+import { allInOneZone } from '../zones/next-move.js';
 import { zoneProblem } from '../zones/zone-problem.js';
 import { clusterIdLost, clusterStopped } from './cluster-problems.js';
 import { redundancyLost, volumeSuspect } from './data-problems.js';
@@ -146,6 +147,7 @@ const FINDERS: readonly Finder[] = [
   healthUnknown,
   noVerdict,
   zoneProblem,
+  allInOneZone,
   churnProblem,
   flapping,
   scheduledProblems,

@@ -5,9 +5,11 @@ import { lastChangeAt } from '../../member/apply-health.js';
 import type { Classified } from '../../member/classify.js';
 import { stopCause } from '../../member/instance.js';
 import { isAside, isStaying } from '../../member/standing.js';
+import type { Problem } from '../../problem/problem.js';
 import type { Pool } from '../../spec/group-spec.js';
 import { covers } from '../launch/holds.js';
 import { removalOrder } from '../remove/removal-order.js';
+import { canStandIn } from '../remove/silent-members.js';
 import { type Situation, sizeOf, staying } from '../situation.js';
 import { inMarket, marketOf } from '../spot/spot-markets.js';
 
@@ -89,4 +91,19 @@ const hasFailed = (entry: Classified): boolean => {
     member.leavingBy?.kind === 'interruption' ||
     (member.health === 'unhealthy' && !member.excused)
   );
+};
+/** A group without `Repair.Rebalance` has all members in one zone, and the key would move one. */
+export const allInOneZone = (situation: Situation): Problem | undefined => {
+  const { spec, members } = situation;
+  if (spec.repair.rebalance || !spec.repair.enabled || spec.ephemeral || !canStandIn(situation))
+    return undefined;
+  const zone = members.find(isStaying)?.member.zone;
+  if (members.some((it) => isStaying(it) && (it.member.zone !== zone || it.bucket !== 'healthy')))
+    return undefined;
+  const move = nextMove(situation);
+  if (move === undefined || move.notBefore !== undefined) return undefined;
+  return {
+    name: 'all in one zone',
+    why: `all members are in ${zone}, so an outage of that zone would stop the service`,
+  };
 };

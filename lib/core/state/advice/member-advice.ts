@@ -72,6 +72,9 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     ),
     it.since !== undefined && overrideBreaker(it),
   ],
+  'one-zone': (it) => [
+    edit(it, 'Repair.Rebalance', 'set it to true, so that members move to the other zones one at a time'),
+  ],
   'zone-avoided': (it) => [wait(`launches use ${it.resource} again`, it.retryAt)],
   'spot-reclaimed': (it) => [
     it.key === undefined
