@@ -221,7 +221,7 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     event: 'cluster.unbalanced',
     isNotice: true,
     staysConverged: true,
-    steps: ['wait', `group restart ${ID}`],
+    steps: ['wait', `group destroy-instance ${ID}`],
   },
   'zones-too-few': {
     group: spread('etcd', { LogicalIDs: ['10.0.1.20', '10.0.1.21', '10.0.2.20'] }),

@@ -57,11 +57,13 @@ export const majorityInOneZone = (
   if (zone === undefined || members.length < 3) return undefined;
   const { size: zones } = new Set(members.flatMap(zonesFor));
   if (zones < 2) return undefined;
-  const canMove = inZone(zone).some((member) => zonesFor(member).some((it) => it !== zone));
+  const movable = inZone(zone).filter((member) => zonesFor(member).some((it) => it !== zone));
+  const canMove = movable.length > 0;
+  const [follower] = movable.flatMap(({ id, leader }) => (leader ? [] : id)).sort();
   const evacuated = group.evacuations?.find(({ until }) => now < until);
   const cause: Cause =
     canMove && zones >= 3
-      ? { kind: 'zones-unbalanced', retryAt: evacuated?.until }
+      ? { kind: 'zones-unbalanced', retryAt: evacuated?.until, resource: follower }
       : { kind: 'zones-too-few', key: canMove ? 'Instance.Properties.Subnets' : 'Allocation.LogicalIDs' };
   const why = `${inZone(zone).length} of ${members.length} members are in ${zone}, so an outage of that zone would cost the quorum`;
   return { name: 'majority in one zone', why, cause };

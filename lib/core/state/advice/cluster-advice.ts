@@ -172,7 +172,15 @@ export const CLUSTER_ADVICE: Advice<ClusterCause> = {
     it.retryAt !== undefined &&
       it.retryAt > it.now &&
       wait('the members can spread when the evacuation has ended', it.retryAt),
-    run(`group restart ${it.group}`, 'replaces the members one at a time, and spreads them over the zones'),
+    it.resource === undefined
+      ? run(
+          `group restart ${it.group}`,
+          'replaces the members one at a time, and spreads them over the zones',
+        )
+      : run(
+          `group destroy-instance ${it.group} ${it.resource}`,
+          'replaces this member, which is not the leader, in the zone with the fewest',
+        ),
   ],
   'zones-too-few': (it) => [edit(it, it.key ?? 'Instance.Properties.Subnets', 'use three zones')],
   'cluster-alarm': (it) => [
