@@ -27,8 +27,8 @@ export const explainSmallQuorum = (commit: CommitEffects, runtime: Runtime): rea
 /** The group declares a cluster of one, whose data would not outlive its instance. */
 export const hasOneCopy = ({ record, revision, before, records }: CommitEffects): boolean => {
   if (revision.quorum?.majorityOf !== 1 || (before && !before.quorum)) return false;
-  if (record === undefined || membersWithData(records).length === 0) return !revision.volumes?.length;
-  return placesWithData({ ...record, watch: 'watched' }, revision).size === 0;
+  if (record?.watch !== 'watched' || membersWithData(records).length === 0) return !revision.volumes?.length;
+  return placesWithData(record, revision).size === 0;
 };
 
 /** A cluster with a leader launches the new address first. */
