@@ -74,7 +74,7 @@ class Relays extends Stack {
     });
     // A first boot finds its way out, and its public address.
     group.node.addDependency(
-      vpc.internetConnectivityEstablished,
+      vpc.selectSubnets().internetConnectivityEstablished,
       ...relays.map(({ association }) => association),
     );
   }
