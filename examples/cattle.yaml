@@ -8,7 +8,7 @@ groups:
         Plugin: aws/ec2-instance
         Properties:
           RunInstancesInput:
-            ImageId: ami-0abc
+            ImageId: resolve:ssm:/aws/service/canonical/ubuntu/server/24.04/stable/current/amd64/hvm/ebs-gp3/ami-id
             SecurityGroupIds: [sg-2]
             BlockDeviceMappings:
               # Ubuntu's root device. Amazon Linux and Debian have /dev/xvda.

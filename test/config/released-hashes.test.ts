@@ -24,6 +24,7 @@ const QUICKSTART = textOf('aws-quickstart.yaml').replace(/until (dnf install -y 
 
 /** The web tier as it was released, with Amazon Linux's root device and without retries. */
 const CATTLE = textOf('cattle.yaml')
+  .replace(/resolve:ssm:.*/, 'ami-0abc')
   .replace('/dev/sda1', '/dev/xvda')
   .replace(/( +- )until .*/, '$1apt-get update -y\n$1apt-get install -y nginx');
 
