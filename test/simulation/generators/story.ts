@@ -229,6 +229,8 @@ export interface Story {
   readonly lagMs: number;
   /** Instances run models of their software. */
   readonly models: boolean;
+  /** Drains, status checks and installations take as long as on AWS. */
+  readonly awsTimings?: true;
   /** A user whose last revision cannot work does not correct it at the end. */
   readonly keepsBadRevisions?: true;
   /** Each document has `resources`, and the rule `heal` is checked. */

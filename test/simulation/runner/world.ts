@@ -9,6 +9,7 @@ import { type Models, models } from '../../../lib/local/models/index.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
 import { type VirtualClock, virtualClock } from '../../../lib/local/time/clock.js';
 import type { TimerClock } from '../../../lib/ports/clock.js';
+import { AWS_TIMINGS } from '../../support/aws-timings.js';
 import { pairName, pairsOf } from '../generators/features.js';
 import { INTERFACES, SCARCE_TYPE, TARGET_GROUP } from '../generators/spec-of.js';
 import type { PlaneName, Story } from '../generators/story.js';
@@ -86,11 +87,11 @@ export interface SimulatedWorld extends Checks {
 /** These times are short, so that much can happen in half an hour. */
 const TIMING = {
   bootMs: 6_000,
-  checksMs: 20_000,
   shuttingDownMs: 15_000,
   stoppingMs: 10_000,
   tagsFadeMs: 20_000,
 };
+const SHORT_TIMINGS = { checksMs: 20_000, installMs: 0, drainSeconds: 30 };
 /** The time for which a failure may stay unnoticed: a minute each for a sweep and its health check, plus their duration. */
 const BLIND_MS = 180_000;
 
@@ -119,12 +120,13 @@ export const startSimulatedWorld = async (
   const count = countCalls(() => clock.now(), checks);
   const trouble = new Trouble(() => clock.now());
   const scripted = trouble.watch(scriptedFaults(clock, seededRandom(story.seed ^ 0x5eed)));
+  const { checksMs, installMs, drainSeconds } = story.awsTimings ? AWS_TIMINGS : SHORT_TIMINGS;
   const cloud = await startLocalCloud({
     clock,
     seed: story.seed,
     faults: withScarceType(onlyFunctions(scripted)),
     withoutTable: true,
-    timing: TIMING,
+    timing: { ...TIMING, checksMs },
     authorise: (call) => {
       note(`${currentInvocation()?.functionName ?? call.principal} ${call.operation}`);
       count();
@@ -146,9 +148,13 @@ export const startSimulatedWorld = async (
   };
   cloud.ec2.changeWorld((now) => ({ ...now, interfaces: INTERFACES }));
   if (story.steps.some((step) => 'wanted' in step && step.wanted.balanced))
-    cloud.elb.createTargetGroup({ name: 'front', arn: TARGET_GROUP, deregistrationDelaySeconds: 30 });
+    cloud.elb.createTargetGroup({
+      name: 'front',
+      arn: TARGET_GROUP,
+      deregistrationDelaySeconds: drainSeconds,
+    });
   playDisks(cloud);
-  const machines = story.models ? models(cloud, { faults: scripted }) : undefined;
+  const machines = story.models ? models(cloud, { faults: scripted, timing: { installMs } }) : undefined;
   if (machines) cloud.ssm.useNodes(witnessLateCommands(machines, () => clock.now(), checks));
   else playWarmMachines(cloud);
   const exceptions = new Exceptions(
@@ -266,8 +272,16 @@ export const startSimulatedWorld = async (
     trouble,
     ...checks,
   });
-  const service = new ServiceWitness({ cloud, models: machines, faults: scripted, trouble, ...checks });
-  const checkHealed = witnessHealed({ cloud, truth, plane: planes.one, ...checks });
+  const bootMs = Math.max(60_000, TIMING.bootMs + checksMs);
+  const service = new ServiceWitness({
+    cloud,
+    models: machines,
+    faults: scripted,
+    trouble,
+    bootMs,
+    ...checks,
+  });
+  const checkHealed = witnessHealed({ cloud, truth, plane: planes.one, bootMs, ...checks });
   const pairs = new Set<string>();
   const notePairs = (plane: Plane) => {
     for (const group of plane.table.groups.values())

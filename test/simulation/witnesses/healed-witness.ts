@@ -14,6 +14,7 @@ interface Parts extends Checks {
   readonly cloud: LocalCloud;
   readonly truth: Truth;
   readonly plane: Plane;
+  readonly bootMs: number;
 }
 
 /** @returns the function to call at least twice a minute. */
@@ -28,7 +29,7 @@ export const witnessHealed = (parts: Parts): (() => void) => {
   };
 };
 
-const groupJudge = ({ cloud, truth, plane, check, skip }: Parts) => {
+const groupJudge = ({ cloud, truth, plane, bootMs, check, skip }: Parts) => {
   let last = { state: '', since: 0, size: 0 };
   /** The instances since the zones were last even, and those of them that have failed. */
   const seen = new Map<string, InstanceSight>();
@@ -46,7 +47,7 @@ const groupJudge = ({ cloud, truth, plane, check, skip }: Parts) => {
       if (truth.isAvailable(id)) served.add(id);
       else if (endedBy === 'api') continue;
       else if (served.has(id)) failed.set(id, subnet);
-      else if (isDown || endedBy || cloud.clock.now() > launchedAt + NOTICED_MS) mayBeUneven = true;
+      else if (isDown || endedBy || cloud.clock.now() > launchedAt + bootMs + 120_000) mayBeUneven = true;
     }
     if (new Set(failed.values()).size < failed.size) mayBeUneven = true;
   };

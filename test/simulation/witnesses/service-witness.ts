@@ -20,7 +20,7 @@ import type { Trouble } from './trouble.js';
 
 const MINUTE_MS = 60_000;
 /** Three minutes to notice a failure, and the bench's target of two boots plus three minutes. */
-const BACK_MS = 8 * MINUTE_MS;
+const backMs = ({ bootMs }: Parts): number => 6 * MINUTE_MS + 2 * bootMs;
 /** The delay that the known limits allow beyond the grace, once a new instance has failed. */
 const RETRY_MS = 25 * MINUTE_MS;
 /** A replacement counts as new for this long beyond the grace. */
@@ -44,6 +44,7 @@ interface Parts extends Checks {
   readonly models: Models | undefined;
   readonly faults: ScriptedFaults;
   readonly trouble: Trouble;
+  readonly bootMs: number;
 }
 
 interface Group {
@@ -161,7 +162,7 @@ export class ServiceWitness {
       retry: now < Math.max(group.newFailedAt, this.#launchesFailUntil) + graceMs + RETRY_MS,
     };
     if (Object.values(limits).includes(true)) group.exemptAt = now;
-    const since = now - BACK_MS;
+    const since = now - backMs(this.#parts);
     const size = declared.leastSize(group.mixedAt > since ? Math.min(since, group.uniformAt) : since);
     const recent = group.losses.filter((at) => at > since).length;
     if (group.exemptAt > since) skip('service');
@@ -170,7 +171,7 @@ export class ServiceWitness {
         'service',
         group.serving.size + recent >= size,
         () =>
-          `${STACKS[plane]} "${id}": ${group.serving.size} of ${size} are in service, and only ${recent} were lost in the last ${BACK_MS / MINUTE_MS} minutes`,
+          `${STACKS[plane]} "${id}": ${group.serving.size} of ${size} are in service, and only ${recent} were lost in the last ${backMs(this.#parts) / MINUTE_MS} minutes`,
       );
   }
 
@@ -185,7 +186,7 @@ export class ServiceWitness {
         (at) => at <= launchedAt + MINUTE_MS && at > launchedAt - graceMs - RETRY_MS,
       );
       // Holdfast may not have seen an instance healthy that fails in its first minutes.
-      const youngMs = isReplacement ? graceMs + YOUNG_MS : 3 * MINUTE_MS;
+      const youngMs = isReplacement ? graceMs + YOUNG_MS : this.#parts.bootMs + 2 * MINUTE_MS;
       if (this.#harmed.has(id) && now < launchedAt + youngMs) group.newFailedAt = now;
       group.losses.push(now);
     }
