@@ -64,6 +64,7 @@ class Web extends Stack {
         Scaling: {
           Min: 2,
           Max: 4,
+          ScaleIn: { Most: 2 },
           Track: [{ TargetGroup: targets.targetGroupArn, RequestsPerMinute: 6000 }],
         },
         Repair: { Rebalance: true },
