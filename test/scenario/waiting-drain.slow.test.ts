@@ -102,12 +102,25 @@ describe("a swarm's planned drain", () => {
   scenario(
     'does not report its member as unhealthy',
     async (world) => {
-      await swarm(world, async (_, run) => {
-        const result = await run();
-        await world.clock.sleep(150_000);
-        return result;
-      });
+      await swarm(
+        world,
+        async (_, run) => {
+          const result = await run();
+          await world.clock.sleep(240_000);
+          return result;
+        },
+        { Allocation: { Size: 2 } },
+      );
       await restart(world);
+      await world.advance(30);
+      // After a termination, each pass checks the members.
+      world.others.terminate(
+        (await world.view(ID)).Instances.find(({ Bucket }) => Bucket === 'healthy')?.ID ?? '',
+      );
+      await world.advance(120);
+      expect((await world.view(ID)).Instances).toContainEqual(
+        expect.objectContaining({ Health: 'unhealthy' }),
+      );
       await succeeds(world);
       expect(await reports(world)).toEqual([]);
     },
