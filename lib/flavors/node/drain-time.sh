@@ -17,5 +17,5 @@ set_end() {
 # script, even if the agent kills that.
 outliving() {
   local lock=/run/holdfast-drain.$2
-  (set -m; { flock -n 9 && { "$@"; rm -f "$lock"; }; } >/dev/null 2>&1 9>"$lock" &)
+  (set -m; { exec 9>"$lock"; flock -n 9 && { "$@"; rm -f "$lock"; }; } >/dev/null 2>&1 &)
 }
