@@ -30,6 +30,11 @@ const CDK = ['bootstrap', 'deploy', 'destroy', 'diff', 'synth'];
 const AWS = [
   'sns subscribe',
   'dynamodb create-table',
+  'dynamodb list-backups',
+  'dynamodb restore-table-from-backup',
+  'dynamodb update-continuous-backups',
+  'dynamodb update-time-to-live',
+  'dynamodb wait',
   'dynamodb scan',
   's3 cp',
   's3 sync',
