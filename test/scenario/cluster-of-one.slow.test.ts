@@ -65,6 +65,7 @@ describe('a pair that declares one member', () => {
     expect(await commit(world, spec)).toContain('after its successor has joined');
     await world.settle(ID, 900);
     expect(idsOf(world, ID)).not.toEqual(ids);
+    await world.advance(180);
     expect(wrong).toEqual([]);
   });
 
