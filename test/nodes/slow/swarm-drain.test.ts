@@ -24,7 +24,9 @@ describeOnNodes('a planned drain of a swarm worker', () => {
   const restart = () => world.api('Group.Restart', { ID, Confirm: true });
   const lastReport = async () => (await drainReports(world, ID)).at(-1);
   const specOf = (node?: string) =>
-    manager(`docker node inspect ${node} -f '{{.Spec.Availability}} {{len .Spec.Labels}}'`);
+    manager(
+      `docker node inspect ${node} -f '{{.Spec.Availability}}{{range $key, $_ := .Spec.Labels}} {{$key}}{{end}}'`,
+    );
 
   beforeAll(async () => {
     world = await startRealWorld({ image: softwareImageWith(), sweepMs: 60_000, realTime: true });
@@ -98,9 +100,13 @@ describeOnNodes('a planned drain of a swarm worker', () => {
     const reports = await drainReports(world, ID);
     await replacing(world, [ID], async () => {
       await restart();
-      await world.until('a pause', async () => (await specOf(node)) === 'pause 2', 60);
+      await world.until(
+        'a pause',
+        async () => (await specOf(node)) === 'pause holdfast.instance holdfast.leaving holdfast.progress',
+        60,
+      );
       await world.api('Group.Freeze', { ID, Reason: 'test' });
-      await world.until('its return', async () => (await specOf(node)) === 'active 0', 90);
+      await world.until('its return', async () => (await specOf(node)) === 'active holdfast.instance', 90);
       await open();
       await world.api('Group.Thaw', { ID });
     });
@@ -118,6 +124,6 @@ SH`);
     await restart();
     await world.until('a failure', async () => (await world.view(ID)).Rollout?.Status === 'paused', 90);
     expect(await lastReport()).toContain(`cannot remove ${node}: no space left`);
-    expect(await specOf(node)).toBe('active 0');
+    expect(await specOf(node)).toBe('active holdfast.instance');
   });
 }, ['dockerd', 'docker']);
