@@ -18,7 +18,7 @@ describe('a breaker that opens', () => {
   for (const [after, acts, command] of [
     ['a release', [release], `group rollback ${ID}`],
     ['a release and a restart', [release, restart], `group rollback ${ID}`],
-    ['a restart with a new image', [newImage, restart], `group rollback ${ID} 1`],
+    ['a restart with a new image', [newImage, restart], `group rollback ${ID}`],
     ['an old release and a restart', [release, sixHours, restart], undefined],
     ['a rollback', [release, rollBack], undefined],
   ] as const)

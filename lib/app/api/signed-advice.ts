@@ -17,8 +17,7 @@ export const withSignedRollback = (
   const isRefused = record && toKeep?.by === 'rollback' && !isStillSigned(runtime, record, toKeep.revision);
   const status = isRefused ? rest : given;
   if (record === undefined || status.rollbackCheck?.why !== undefined) return status;
-  const { breakerRollback } = status;
-  const target = typeof breakerRollback === 'number' ? { number: breakerRollback } : rollbackTarget(record);
+  const target = rollbackTarget(record);
   if ('why' in target || isStillSigned(runtime, record, target.number)) return status;
   const revision = target.number;
   const why = `revision ${revision} has too few valid signatures; to return to it, sign and commit the output of holdfast group inspect ${record.id} --revision ${revision}`;

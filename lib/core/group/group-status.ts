@@ -112,8 +112,8 @@ export interface StatusReport {
   readonly failedImage?: string;
   /** Set while a problem could be ended by a rollback. */
   readonly rollbackCheck?: RollbackCheck;
-  /** The target of the rollback to offer, if the breaker has opened soon after a release. */
-  readonly breakerRollback?: number | 'default';
+  /** The breaker has opened soon after a release, so its problem offers the rollback. */
+  readonly breakerFollowsRelease?: true;
   /** Set while a cluster's rollout is suspended, and a successor has failed. */
   readonly toKeep?: Problem['toKeep'];
   readonly unconvergedSince?: Instant;

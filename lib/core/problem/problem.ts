@@ -14,8 +14,6 @@ export interface Problem {
   readonly instance?: string;
   /** `group rollback` has a revision to return to. */
   readonly canRollBack?: true;
-  /** That revision, if the command has to name it. */
-  readonly rollBackTo?: number;
   /** The revision that all healthy members of a cluster run, and the command that keeps it. */
   readonly toKeep?: { readonly revision: number; readonly by: 'resume' | 'rollback' };
 }

@@ -7,11 +7,10 @@ const OF_ROLLOUT: readonly ProblemName[] = ['rollout failed', 'rollout stuck', '
 /** Adds what the last pass found out about the rollout and about a rollback. A rollback that is known to fail is not offered. */
 export const withDiagnosis = (
   given: Problem,
-  { rolloutCause, rollbackCheck, failedImage, toKeep, breakerRollback }: StatusReport,
+  { rolloutCause, rollbackCheck, failedImage, toKeep, breakerFollowsRelease }: StatusReport,
 ): Problem => {
-  const to = given.name === 'breaker open' ? breakerRollback : undefined;
   const problem: Problem =
-    to === undefined ? given : { ...given, canRollBack: true, ...(to !== 'default' && { rollBackTo: to }) };
+    given.name === 'breaker open' && breakerFollowsRelease ? { ...given, canRollBack: true } : given;
   const because: Cause | undefined = OF_ROLLOUT.includes(problem.name) ? rolloutCause : undefined;
   const isOfImage = failedImage !== undefined && ['rollout failed', 'rolled back'].includes(problem.name);
   const withImage = isOfImage

@@ -8,7 +8,7 @@ import { backoffOf } from '../../../core/plan/launch/launch-backoff.js';
 import type { Cause } from '../../../core/problem/cause.js';
 import { candidatesOf } from '../../../core/revision/candidate.js';
 import { checkedKey } from '../../../core/revision/checked-revision.js';
-import type { rollbackTarget } from '../../../core/revision/rollback-target.js';
+import { rollbackTarget } from '../../../core/revision/rollback-target.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { readTargetGroups } from '../../health/read-target-groups.js';
 import { checkLaunch, checksLaunches } from '../../launch-check/check-launch.js';
@@ -27,10 +27,10 @@ const RELEASE_MS = 10_000;
 /** `causes`: those of the problems that offer the rollback. */
 export const checkRollback = async (
   state: PassState,
-  found: ReturnType<typeof rollbackTarget>,
   causes: readonly Cause[],
   now: Instant,
 ): Promise<RollbackCheck | undefined> => {
+  const found = rollbackTarget(state.group);
   if ('why' in found) return undefined;
   const revision = found.number;
   const former = await formerRevision(state, found);

@@ -10,7 +10,7 @@ import { candidatesOf } from '../../../core/revision/candidate.js';
 import { checkedKey } from '../../../core/revision/checked-revision.js';
 import { rollbackTarget } from '../../../core/revision/rollback-target.js';
 import { revisionToKeep } from '../../../core/revision/running-revision.js';
-import { beforeSuspectRelease, SUSPECT_FOR_MS } from '../../../core/revision/suspect-release.js';
+import { followsRelease, SUSPECT_FOR_MS } from '../../../core/revision/suspect-release.js';
 import { openOrderCause } from '../orders/open-errors.js';
 import type { PassState } from '../pass-state.js';
 import { checkRollback } from './check-rollback.js';
@@ -74,16 +74,16 @@ export const diagnoseRollout = async (
   { rollout }: GroupStatus,
   diagnosed: readonly Problem[],
   now: Instant,
-): Promise<Pick<GroupStatus, 'rolloutCause' | 'rollbackCheck' | 'toKeep' | 'breakerRollback'>> => {
+): Promise<Pick<GroupStatus, 'rolloutCause' | 'rollbackCheck' | 'toKeep' | 'breakerFollowsRelease'>> => {
   if (state.group.watch !== 'watched') return {};
   const problem = rollout?.problem;
   const specific = problem && (await causeOfRollout(state, problem, now));
   const offering = [...diagnosed, ...(problem ? [problem] : [])].filter(({ canRollBack }) => canRollBack);
   const causes = [...offering.map(causeOf), ...(specific ? [specific] : [])];
   const { openSince } = state.group.breaker;
-  const suspect = openSince === undefined ? undefined : beforeSuspectRelease(state.group, openSince);
-  const target = offering.length > 0 ? rollbackTarget(state.group) : suspect?.target;
-  const rollbackCheck = target && (await checkRollback(state, target, causes, now));
+  const isSuspect = openSince !== undefined && followsRelease(state.group, openSince);
+  const rollbackCheck =
+    offering.length > 0 || isSuspect ? await checkRollback(state, causes, now) : undefined;
   // Instances of two revisions that never become healthy share a cause.
   const { failures = 0, cause } = state.group.fallbackBackoff ?? {};
   const isShared = problem?.name === 'rollout failed' && failures > 0 && cause?.kind === 'never-healthy';
@@ -91,7 +91,7 @@ export const diagnoseRollout = async (
   const toKeep = revisionToKeep(state.group, state.revision, state.records);
   return {
     ...(toKeep && { toKeep }),
-    ...(suspect && { breakerRollback: suspect.isNamed ? suspect.target.number : 'default' }),
+    ...(isSuspect && { breakerFollowsRelease: true }),
     ...(rolloutCause && { rolloutCause }),
     ...(rollbackCheck && { rollbackCheck }),
   };

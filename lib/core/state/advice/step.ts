@@ -20,7 +20,7 @@ export interface Step {
 /** The facts that advice is computed from. */
 export interface Incident
   extends Cause,
-    Pick<Problem, 'instance' | 'canRollBack' | 'rollBackTo'>,
+    Pick<Problem, 'instance' | 'canRollBack'>,
     Pick<StatusReport, 'cluster'> {
   readonly group: string;
   /** The group's instance plugin; absent for EC2. */
@@ -112,12 +112,8 @@ export const unhealthy = ({ group }: Incident) =>
 export const events = ({ group }: Incident) => inspect(`group events ${group}`, 'shows what happened');
 export const checkMembers = ({ group }: Incident) =>
   inspect(`flavor healthy ${group}`, 'runs a health check on each member');
-export const rollBack = ({ group, canRollBack, rollBackTo }: Incident) =>
-  canRollBack &&
-  run(
-    `group rollback ${group}${rollBackTo ? ` ${rollBackTo}` : ''}`,
-    'returns to the last revision that converged',
-  );
+export const rollBack = ({ group, canRollBack }: Incident) =>
+  canRollBack && run(`group rollback ${group}`, 'returns to the last revision that converged');
 
 export const terminate = ({ group, instance }: Incident, precondition: string) =>
   instance !== undefined &&

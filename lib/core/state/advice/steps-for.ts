@@ -33,11 +33,11 @@ const keepRevision = (it: Incident, { revision, by }: NonNullable<Problem['toKee
 
 /** The steps that end a problem, safest first. A later release may have stored a cause that this one does not know. */
 export const stepsFor = (problem: Problem, where: Surroundings): readonly Step[] => {
-  const { instance, canRollBack, rollBackTo, name, why } = problem;
+  const { instance, canRollBack, name, why } = problem;
   const because = problem.because && stepsFor({ name, why, instance, cause: problem.because }, where);
   const cause = causeOf(problem);
   const advice = Object.hasOwn(ADVICE, cause.kind) ? ADVICE[cause.kind] : ADVICE.unknown;
-  const incident = { ...cause, ...where, instance, canRollBack, rollBackTo, because };
+  const incident = { ...cause, ...where, instance, canRollBack, because };
   const keep = problem.toKeep && keepRevision(incident, problem.toKeep);
   const usual = advice(incident).flatMap((step) => step || []);
   const steps = keep ? [keep, ...usual.filter(({ command }) => command !== keep.command)] : usual;
