@@ -21,6 +21,7 @@ import type { Findings } from './findings.js';
 import { suddenGrowth } from './growth.js';
 import { rollsBack } from './origin.js';
 import { missingSignatures } from './require-signed.js';
+import { rollbackAdvice } from './rollback-advice.js';
 
 /** A drafted revision, and its effects on the group's members. */
 export interface CommitEffects extends Draft {
@@ -88,7 +89,13 @@ export const commitEffects = async (runtime: Runtime, asked: Draft): Promise<Com
   const rolled = begins ? outdated - aside.skipped : 0;
   const headline = explainSize(was, becomes, { ...members, count: members.count - aside.skipped }, rolled);
   const leap = suddenGrowth(was, becomes);
-  const unsigned = missingSignatures(runtime, record, origin, changed);
+  const unsigned = missingSignatures(
+    runtime,
+    record,
+    origin,
+    changed,
+    rollbackAdvice(runtime, record, parsed.spec.configHash),
+  );
   return {
     ...draft,
     now,

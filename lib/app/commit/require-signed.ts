@@ -23,6 +23,7 @@ export const missingSignatures = (
   record: Pick<GroupRecord, 'id' | 'signedAt'> | undefined,
   { again, admission = {}, rejected = [] }: Origin,
   changed: boolean,
+  rollback?: string,
 ): string | undefined => {
   if (signers === undefined || again || admission.unsigned !== undefined) return undefined;
   const { signatures = [] } = admission;
@@ -32,7 +33,7 @@ export const missingSignatures = (
   const newer = counted(signers, signatures).filter(({ at }) => at > since);
   if (newer.length >= signers.threshold || !changed) return undefined;
   const old = counted(signers, signatures).filter(({ at }) => at <= since);
-  return `group "${record?.id}" has accepted a document that was signed at ${isoTime(since)}, and ${signedBy(old)} signed this one no later: if it is meant all the same, sign it again; to undo a release, run holdfast group rollback ${record?.id}`;
+  return `group "${record?.id}" has accepted a document that was signed at ${isoTime(since)}, and ${signedBy(old)} signed this one no later: if it is meant all the same, sign it again${rollback === undefined ? '' : `; ${rollback}`}`;
 };
 
 const isoTime = (at: Instant): string => new Date(at).toISOString().replace('.000Z', 'Z');

@@ -10,7 +10,7 @@ const reading = (states: Readonly<Record<string, AlarmState>>) => ({
 describe('checkAlarms', () => {
   it('reports nothing for alarms that are OK, and reads none when none is named', async () => {
     const quiet = { issues: [], warnings: [] };
-    expect(await checkAlarms(reading({ errors: 'OK' }), ['errors'], 'web')).toEqual(quiet);
+    expect(await checkAlarms(reading({ errors: 'OK' }), ['errors'])).toEqual(quiet);
     const unasked = {
       alarmReader: {
         states: async () => {
@@ -18,14 +18,14 @@ describe('checkAlarms', () => {
         },
       },
     };
-    expect(await checkAlarms(unasked, [], 'web')).toEqual(quiet);
+    expect(await checkAlarms(unasked, [])).toEqual(quiet);
   });
 
   it('refuses while an alarm is in ALARM, and names its path in the document', async () => {
     const { issues } = await checkAlarms(
       reading({ errors: 'OK', latency: 'ALARM' }),
       ['errors', 'latency'],
-      'web',
+      'to undo a release, run holdfast group rollback web',
     );
     expect(issues).toEqual([
       {
@@ -37,11 +37,10 @@ describe('checkAlarms', () => {
   });
 
   it('warns of an alarm that would hold the rollout', async () => {
-    const { issues, warnings } = await checkAlarms(
-      reading({ latency: 'INSUFFICIENT_DATA' }),
-      ['errors', 'latency'],
-      'web',
-    );
+    const { issues, warnings } = await checkAlarms(reading({ latency: 'INSUFFICIENT_DATA' }), [
+      'errors',
+      'latency',
+    ]);
     expect(issues).toEqual([]);
     expect(warnings).toEqual([
       'alarm "errors" does not exist: the rollout would wait until it is OK',
@@ -57,7 +56,7 @@ describe('checkAlarms', () => {
         },
       },
     };
-    expect(await checkAlarms(throttled, ['errors'], 'web')).toEqual({
+    expect(await checkAlarms(throttled, ['errors'])).toEqual({
       issues: [],
       warnings: ['the alarms cannot be read, so the rollout would wait: slow down'],
     });
