@@ -4,6 +4,7 @@ import { keptMembers } from '../../../core/revision/kept-members.js';
 import { automaticTarget } from '../../../core/revision/rollback-target.js';
 import { blameText } from '../../../core/rollout.js';
 import { volumeResets } from '../../../core/volumes/wanted-shape.js';
+import { readableRevision } from '../../commit/draft-revision.js';
 import { loadRevision } from '../../load-revision.js';
 import type { PassState } from '../pass-state.js';
 import { publishEvent } from '../pass-state.js';
@@ -16,15 +17,15 @@ import { restoredRevision } from './restored-revision.js';
  */
 export const rollBack = async (state: PassState, plan: Plan, reason: string): Promise<void> => {
   const { runtime, group } = state;
+  const { steady } = group;
   const target = automaticTarget(group);
   const { rollout } = plan;
-  if (target === undefined || rollout === undefined) return;
+  if (steady === undefined || target === undefined || rollout === undefined) return;
   const now = runtime.clock.now();
-  const good = await loadRevision(runtime, {
-    id: group.id,
-    specHash: target.specHash,
-    revision: target.number,
-  });
+  const keyOf = ({ specHash, number }: typeof steady) => ({ id: group.id, specHash, revision: number });
+  // The planner has read only the steady revision, and a damaged spec must not stop every later pass.
+  const good =
+    (await readableRevision(runtime, keyOf(target))) ?? (await loadRevision(runtime, keyOf(steady)));
   const { revision, admission, says, targetConfig, keepsMax } = await restoredRevision(state, good);
   const {
     specHash: hash,
@@ -58,7 +59,7 @@ export const rollBack = async (state: PassState, plan: Plan, reason: string): Pr
   );
   const failure = rollout.failure ?? { revision: rollout.to, why: reason };
   const { why } = failure;
-  const words = `${blameText(failure)}: ${reason}${why === reason ? '' : `; ${why}`}; revision ${change.revision} is revision ${target.number} again`;
+  const words = `${blameText(failure)}: ${reason}${why === reason ? '' : `; ${why}`}; revision ${change.revision} is revision ${good.number} again`;
   await publishEvent(state, 'rollout.rolling-back', [words, ...says].join('; '), {
     what: `rollout-${rollout.number}`,
   });
