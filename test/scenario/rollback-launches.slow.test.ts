@@ -20,10 +20,11 @@ const scale = async (world: World, Size: number, seconds = 60) => {
 
 const rollBack = async (world: World, meanwhile: () => void = () => {}, more = {}) => {
   await deploy(world, release(OLD, more, 3), release(NEW, more, 3));
-  const withdrawn = running(world, NEW);
+  const launched = () => world.books.all().filter(({ imageId }) => imageId === NEW).length;
+  const before = launched();
   meanwhile();
   await world.api('Group.Rollback', { ID });
-  return { added: () => running(world, NEW).filter((id) => !withdrawn.includes(id)).length };
+  return { added: () => launched() - before };
 };
 
 describe('the empty places of a group that rolls back', () => {
@@ -44,16 +45,16 @@ describe('the empty places of a group that rolls back', () => {
       const { added } = await rollBack(world, undefined, { Warm: { Size: 1 } });
       await became(world, 'running', 3);
       await replaced(world, 1, 600);
-      const known = world.members(ID).flatMap(({ id, tags }) => (tags['holdfast.warm'] ? [] : id));
-      const next = () =>
-        world
-          .members(ID)
-          .find((it) => !known.includes(it.id) && it.state === 'running' && !it.tags['holdfast.warm']);
-      await world.until('a second instance runs', () => next() !== undefined, 600);
-      world.others.impair(next()?.id ?? '');
+      const second = () =>
+        world.members(ID).find(({ state, checks }) => state === 'running' && checks.instance !== 'ok');
+      await world.until('a second instance boots', () => second() !== undefined, 600);
+      world.others.impair(second()?.id ?? '');
       await became(world, 'paused');
       await scale(world, 5, 1_200);
       expect([added(), running(world, OLD).length]).toEqual([0, 5]);
+      expect((await world.view(ID)).State?.Problems[0]?.Steps?.[0]).toMatchObject({
+        Command: 'holdfast group resume web',
+      });
     },
     AS_ON_AWS,
   );
@@ -120,6 +121,19 @@ scenario(
     expect((await world.api('Group.Inspect', { ID })).Spec).toEqual(release(OLD, {}, 3));
     await world.advance(900);
     expect(running(world, NEW)).toHaveLength(3);
+  },
+  AS_ON_AWS,
+);
+
+scenario(
+  'the probe of an open breaker gets the target of an opportunistic rollback',
+  async (world) => {
+    await deploy(world, release(OLD, { Updating: { Strategy: 'opportunistic' } }, 3), release(NEW, {}, 3));
+    await world.api('Group.Rollback', { ID });
+    await world.advance(60);
+    for (const id of running(world, NEW)) world.others.impair(id);
+    await world.until('a probe is launched', () => world.members(ID).length > 3, 300);
+    expect(running(world, OLD)).toHaveLength(1);
   },
   AS_ON_AWS,
 );

@@ -184,6 +184,8 @@ export interface Cause {
   /** The key that enlarges a volume which may be full. Only quorum members report their disks. */
   readonly sizeKey?: string;
   readonly stuckOn?: StuckOn;
+  /** The failed rollout is a rollback, and has verified an instance of its target. */
+  readonly targetWorks?: true;
   /** A logical ID that is no longer declared, and whose volume has a copy of the cluster's data. */
   readonly removedCopy?: string;
   /** With `bad-data`: the other members have a confirmed leader or a quorum, so an empty member can copy from them. */

@@ -2,6 +2,8 @@ import type { Instant } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { Problem } from '../problem/problem.js';
+import { causeOf } from '../problem/problem.js';
+import { isWithdrawn } from '../revision/revision-standing.js';
 import { rollbackTarget } from '../revision/rollback-target.js';
 import {
   blameText,
@@ -33,7 +35,14 @@ export const rolloutState = (
   if (found === undefined) return { rollout: { status, stuck: false, why: progressText(rollout) } };
   const stuck = status !== 'stopped' && found.name !== 'awaiting approval';
   const back = 'why' in rollbackTarget(group) ? {} : { canRollBack: true as const };
-  return { rollout: { status, stuck, problem: { ...found, ...back } } };
+  // The withdrawn release had replaced every member, so the verified ones are new.
+  const targetWorks =
+    found.name === 'rollout failed' &&
+    rollout.isRollback &&
+    rollout.replaced > 0 &&
+    isWithdrawn(group, rollout.from);
+  const cause = targetWorks && { cause: { ...causeOf(found), targetWorks } };
+  return { rollout: { status, stuck, problem: { ...found, ...back, ...cause } } };
 };
 
 const progressText = ({ to, replaced, total }: Rollout): string =>

@@ -60,6 +60,7 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
     const resume = resumeRollout(it, 'tries the same revision again');
     const drain = fixDrain(it);
     if (drain) return [drain, resume, terminate(it, 'it may end without a drain')];
+    if (it.targetWorks && it.because === undefined) return [resume, bootOutput(it)];
     if (it.because === undefined) return [rollBack(it) ?? correctConfig(it), bootOutput(it), resume];
     const isEdited = it.because.some(({ kind }) => kind === 'edit') || it.canRollBack;
     return [
