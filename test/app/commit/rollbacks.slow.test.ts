@@ -102,3 +102,17 @@ it('new signatures of a reverted file cover its revision with the kept Max', asy
   });
   expect((await record()).history[0]).toMatchObject({ number: 4, signatures: [ada] });
 });
+
+it('a release that interrupts a rollback may not grow from a target that its team could not commit', async () => {
+  const as = (Name: string, ImageId: string) =>
+    cattle(ID, 2, { run: { ImageId, IamInstanceProfile: { Name } } });
+  await alarmAfter(as('admin', 'ami-0a'), as('shop', 'ami-0b'));
+  await api('Group.Rollback', { ID });
+  const { configHash } = await record();
+  use({ team: { name: 'shop', groups: [ID], clusters: [], profiles: ['shop'] } });
+  await commit(as('shop', 'ami-0c'));
+  expect(await record()).toMatchObject({
+    steady: { configHash },
+    fallbackLimit: { configHash, instances: 0 },
+  });
+});
