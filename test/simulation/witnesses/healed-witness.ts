@@ -61,8 +61,8 @@ const groupJudge = ({ cloud, truth, plane, bootMs, check, skip }: Parts) => {
     const members = truth.members(plane.stack, group.id);
     noteFailures(members);
     const rolls =
-      isRolling(group.rollout) ||
       ['paused', 'stopped', 'failed'].includes(group.rollout?.status ?? '') ||
+      isRolling(group.rollout) ||
       members.some(({ tags }) => tags['infrakit.config.hash'] !== group.configHash);
     if (rolls || size < last.size) mayBeUneven = true;
     const isHealed =
