@@ -190,6 +190,27 @@ describe('the migration from an Auto Scaling group', () => {
     expect(alive()).toEqual(before);
   });
 
+  it('sets Repair.Rebalance only when all instances have moved', async () => {
+    const { given, did } = await aJourney();
+    const commits: boolean[] = [];
+    await did('import move web-asg web.yaml --yes', {
+      connect: async (...options) => {
+        const target = await given.connect?.(...options);
+        if (target === undefined) throw new Error('no target');
+        return {
+          ...target,
+          send: (request, ...rest) => {
+            if (request.method === 'Group.CommitGroups' && !Object(request.params).Pretend)
+              commits.push(JSON.stringify(request.params).includes('"Rebalance":true'));
+            return target.send(request, ...rest);
+          },
+        };
+      },
+    });
+    expect(commits.pop()).toBe(true);
+    expect(new Set(commits)).toEqual(new Set([false]));
+  }, 60_000);
+
   it('writes the same document after the move as before it', async () => {
     const { given, did } = await aJourney();
     await did('import move web-asg web.yaml --yes --batch 4');
