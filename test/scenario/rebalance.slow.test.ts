@@ -114,7 +114,9 @@ describe('a group with Repair.Rebalance', () => {
     'fails after six minutes': failAfter(9),
     'is not served': (site) => void site.serveOnly('eu-west-1b'),
     'is silent': (site, world) =>
-      void world.cloud.ec2.onBoot(({ id }) => site.first.includes(id) || world.software().cutOff(id)),
+      void world.cloud.ec2.onBoot(({ id }) => {
+        if (!site.first.includes(id)) world.software().cutOff(id);
+      }),
     'has no capacity': (_, world) =>
       void refusing(world, 'RunInstances', 'InsufficientInstanceCapacity', inFirst),
     'has no quota': (_, world) =>
@@ -196,6 +198,56 @@ for (const [name, flavor] of [
       expect(site.launches()).toBe(2);
     },
   );
+
+describe('a Spot group with a silent subnet', () => {
+  const given = {
+    size: 2,
+    zones: 3,
+    keys: {
+      ...CHECKED,
+      Repair: {},
+      Updating: { MaxUnavailable: 0, MaxSurge: 1 },
+      Spot: { OnRebalance: 'replace' },
+    },
+  };
+  /** @returns the member in the second zone. */
+  const silence = async (site: Site, world: World) => {
+    world.cloud.ec2.onBoot(({ id }) => {
+      if (world.cloud.ec2.instance(id)?.subnet === 'subnet-1') world.software().cutOff(id);
+    });
+    await world.advance(120);
+    return site.inSubnet('subnet-2')[0]?.id ?? '';
+  };
+  const REQUESTS: Record<string, (world: World, id: string) => Promise<unknown>> = {
+    'an evacuation': (world) =>
+      world.api('Group.Evacuate', { Zone: 'eu-west-1b', Reason: 'drill', For: '3h' }),
+    'a requested replacement': (world, id) => holdfast(world, `group destroy-instance web ${id} --yes`),
+  };
+  for (const [name, request] of Object.entries(REQUESTS))
+    scenario(
+      `completes ${name}, also while an exchange is due`,
+      async (world) => {
+        const site = await lopsided(world, given);
+        const id = await silence(site, world);
+        await request(world, id);
+        world.cloud.ec2.others.recommendRebalance(id);
+        await world.advance(25 * 60);
+        expect(site.ids()).not.toContain(id);
+        expect(site.launches()).toBe(2);
+      },
+      // The stand-in of the silent instance runs beyond MaxSurge.
+      { ...AT_AWS, except: { ceilings: true } },
+    );
+
+  story('follows a recommendation once an hour, and a new one at once', given, async (site, world) => {
+    await silence(site, world);
+    for (const [at, id] of site.first.entries()) {
+      world.cloud.ec2.others.recommendRebalance(id);
+      await site.calmFor(25);
+      expect([site.ids(), site.launches()]).toEqual([site.first, at + 1]);
+    }
+  });
+});
 
 story(
   'a group without Repair.Rebalance stays, and gets a notice once a member could move',

@@ -27,7 +27,10 @@ export const hasLifetime = ({ spec }: Situation, { member, adoptedAsIs, service 
   spec.lifetimeSeconds !== undefined && service === 'yes' && !adoptedAsIs && !member.untagged;
 
 /** The members that EC2 will retire or stop, by their date; then those that are past their `Lifetime`, oldest first. */
-export const dueForLifetime = (situation: Situation, { present }: Progress): readonly Due[] => {
+export const dueForLifetime = (
+  situation: Situation,
+  { present }: Pick<Progress, 'present'>,
+): readonly Due[] => {
   const {
     spec: { lifetimeSeconds },
     now,

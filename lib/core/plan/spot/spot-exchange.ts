@@ -143,7 +143,13 @@ const whyNotBegun = (situation: Situation, entry: Classified, to: Market): Block
   }
   const unjudged = situation.members.findLast(hasEndedWithoutVerdict)?.member;
   const retryAt = unjudged && lastChangeAt(unjudged) + WAY_BACK_MS;
-  if (retryAt !== undefined && !isAdvised(entry) && !now.reached(retryAt))
+  // A recommendation is urgent, so it gets one attempt of its own.
+  const isNewAdvice =
+    isAdvised(entry) &&
+    staying(situation).some(
+      (it) => isAdvised(it) && (it.member.leavingBy?.at ?? 0) > (unjudged?.launchedAt ?? 0),
+    );
+  if (retryAt !== undefined && !isNewAdvice && !now.reached(retryAt))
     return deferred('back-off', `${unjudged?.id} got no verdict from its health checks`, { until: retryAt });
   // A launch falls back to on-demand before it uses an avoided zone.
   const pools = inMarket(revision.pools, to).filter((pool) => failingZone?.isElsewhere?.(pool) ?? true);

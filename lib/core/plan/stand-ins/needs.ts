@@ -5,6 +5,7 @@ import type { StandInCause } from '../../member/stand-in.js';
 import { isUnreached } from '../../member/unreached.js';
 import { isHalted } from '../breaker.js';
 import { subnetsForStandIns } from '../launch/silent-subnets.js';
+import { dueForLifetime } from '../remove/lifetime.js';
 import { inBucket, type Situation, sizeOf } from '../situation.js';
 import type { Probe } from './stand-in-state.js';
 
@@ -49,11 +50,17 @@ export const needsOf = (
   };
 };
 
-/** The group is in full service without this instance, as with the stand-in of a Spot exchange. It is then surplus. */
-const isOfExchange = (situation: Situation, { member }: Classified): boolean =>
-  situation.spec.spot !== undefined &&
-  (member.proving ?? member.hasStandIn) === undefined &&
-  inBucket(situation, 'healthy').filter((it) => it.member.standIn === undefined).length >= sizeOf(situation);
+/** At most a Spot exchange waits for this instance, so it is surplus. Any other replacement still needs one that answers. */
+const isOfExchange = (situation: Situation, { member }: Classified): boolean => {
+  const { spec, zones, group } = situation;
+  if (spec.spot === undefined || (member.proving ?? member.hasStandIn) !== undefined) return false;
+  const present = inBucket(situation, 'healthy').filter((it) => it.member.standIn === undefined);
+  return (
+    present.length >= sizeOf(situation) &&
+    zones.leaving.size + group.destroying.length + dueForLifetime(situation, { present }).length === 0 &&
+    !present.some(({ standby }) => standby)
+  );
+};
 
 /** A member that was never healthy is a failed launch. Repair frees its place when its grace ends, unless the breaker is open. */
 const hasFailed = ({ breaker }: Situation, { member, bucket, proving, pastGrace }: Classified): boolean =>
