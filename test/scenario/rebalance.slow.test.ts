@@ -146,6 +146,14 @@ describe('a group with Repair.Rebalance', () => {
     expect([site.spread(), site.launches()]).toEqual(['0/2/2', 3]);
   });
 
+  story('stays converged while a freeze holds a move', {}, async (site, world) => {
+    await world.api('Group.Freeze', { ID: 'web', Reason: 'test', For: '10m' });
+    await site.calmFor(8);
+    expect([(await world.view('web')).Converged, site.launches()]).toEqual([true, 0]);
+    await site.calmFor(4);
+    expect(site.launches()).toBe(1);
+  });
+
   story('keeps protected members', {}, async (site, world) => {
     const kept = site.first.slice(1);
     for (const id of kept)

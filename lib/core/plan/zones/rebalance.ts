@@ -3,6 +3,7 @@
  * stand-in is marked as a probe, so that its failure delays no repair and raises no alarm.
  */
 
+import { heldBack } from '../../group/holding.js';
 import type { Classified } from '../../member/classify.js';
 import { deferred } from '../../wait.js';
 import { churnPause } from '../churn/churn.js';
@@ -69,9 +70,10 @@ export const dueForRebalance = (situation: Situation): readonly Due[] => {
       entry,
       why: `${zone} has at least two members more than another zone`,
       note: `to move ${id} out of ${zone}`,
+      // An action that a freeze drops would keep the group from converging.
       held:
         until === undefined
-          ? undefined
+          ? heldBack(situation.group, situation.now)
           : deferred(
               'zone-unstable',
               'an instance or a launch has failed in the emptier zone within the last hour',
