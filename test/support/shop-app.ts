@@ -25,7 +25,7 @@ export function shopApp(webProps: Partial<InstanceGroupProps> = {}) {
     ...common,
     size: 2,
     detailedMonitoring: true,
-    properties: { Scaling: { Min: 2, Max: 10, Track: [{ CPU: 60 }] } },
+    properties: { Scaling: { Min: 2, Max: 10, Track: [{ CPU: 60 }] }, Repair: { Rebalance: true } },
     ...webProps,
   });
   const filePath = web.userData.addS3DownloadCommand({
