@@ -19,7 +19,7 @@ import {
   groupApiClient,
   invokeLater,
 } from '../lib/aws/lambda/group-api-caller.js';
-import { isRollingBack, stackStatus, stackStatusClient } from '../lib/aws/stack-status.js';
+import { deploymentStart, isRollingBack, stackStatus, stackStatusClient } from '../lib/aws/stack-status.js';
 import {
   customResourceSchema,
   groupResourceProgressSchema,
@@ -39,6 +39,7 @@ export interface GroupResource {
   readonly fetch: Fetch;
   readonly isRollingBack: (stackId: string) => Promise<boolean>;
   readonly stackStatus?: (stackId: string) => Promise<string | undefined>;
+  readonly deploymentStart?: (stackId: string) => Promise<number | undefined>;
   /** Invokes the function again with the remaining work. */
   readonly goOn: (functionArn: string, event: object) => Promise<void>;
 }
@@ -110,6 +111,7 @@ async function carryOut(
     clock,
     isRollingBack: () => resource.isRollingBack(event.StackId),
     stackStatus: async () => resource.stackStatus?.(event.StackId).catch(() => undefined),
+    deploymentStart: async () => resource.deploymentStart?.(event.StackId).catch(() => undefined),
   };
   const old = groupResourceSchema.safeParse(input.OldResourceProperties).data;
   const request = {
@@ -150,6 +152,7 @@ export const handler = (event: unknown, context: LambdaContext): Promise<void> =
     fetch: send,
     isRollingBack: (stackId) => isRollingBack(stacks, stackId),
     stackStatus: (stackId) => stackStatus(stacks, stackId),
+    deploymentStart: (stackId) => deploymentStart(stacks, stackId),
     goOn: (functionArn, left) => invokeLater(client, functionArn, left),
   })(event, context);
 };

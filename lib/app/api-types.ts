@@ -56,6 +56,8 @@ interface Stacked {
     readonly Resource?: string;
     /** The resource has not declared this group before. With `RollsBack`, the request undoes its takeover. */
     readonly Creates?: boolean;
+    /** The deployment's start, in milliseconds since 1970. An earlier takeover is not undone. */
+    readonly Since?: number;
   };
 }
 
@@ -66,8 +68,8 @@ interface StackDelete {
     readonly Keeps?: boolean;
     /** The ID of a failed request. The resource stays on record if another request has declared it. */
     readonly Request?: string;
-    /** The resource's Create was cancelled. `Version` is that request's, and `Takeover` its `Resource` if it found the group. */
-    readonly Cancels?: { readonly Version: string; readonly Takeover: string };
+    /** The resource's Create was cancelled. `Version` and `Since` are that request's, and `Takeover` is its `Resource` if it found the group. */
+    readonly Cancels?: { readonly Version: string; readonly Takeover: string; readonly Since: number };
   };
 }
 

@@ -1,6 +1,7 @@
 import { contentHash } from '../core/base/content-hash.js';
 import { HoldfastError } from '../core/base/errors.js';
 import type { Json } from '../core/base/json.js';
+import { FAR_AWAY } from '../core/group/group-record.js';
 import type { Clock } from '../ports/clock.js';
 import type { Committed, GroupView, Method, Params, Result } from './api-types.js';
 import { whyCannotConverge, whyUnproved } from './cannot-converge.js';
@@ -40,6 +41,8 @@ export interface GroupResourceWorld {
   readonly isRollingBack: () => Promise<boolean>;
   /** The stack's `StackStatus`; `undefined` if it cannot be read. */
   readonly stackStatus?: () => Promise<string | undefined>;
+  /** When the stack's current deployment began; `undefined` if that cannot be read. */
+  readonly deploymentStart?: () => Promise<number | undefined>;
 }
 
 /** A failure, with the physical ID to report: CloudFormation uses that ID in a later Delete. */
@@ -55,6 +58,8 @@ export class GroupResourceError extends HoldfastError {
 const TRANSIENT: ReadonlySet<string> = new Set(['Unanswered', 'Throttled', 'Conflict']);
 const RETRY_MS = 5_000;
 const POLL_MS = 10_000;
+/** CloudFormation's random suffixes have about twelve characters. */
+const SHORTEST_SUFFIX = 10;
 
 /** The Delete of a resource with this physical ID neither unwatches nor destroys. No group ID contains a slash. */
 export const notOurs = (id: string): string => `${id}/not-ours`;
@@ -68,8 +73,13 @@ export const isOurs = (physicalId: string): boolean => physicalId !== notOurs(gr
  * (README of aws-cdk-lib/custom-resources, "Important cases to handle").
  */
 export const looksInvented = (address: string, physicalId: string): boolean => {
-  const middle = physicalId.split('-').slice(1, -1).at(-1);
-  return !physicalId.includes('/') && !!middle && address.includes(` ${middle}`);
+  const [suffix = '', middle] = physicalId.split('-').slice(1).reverse();
+  return (
+    !physicalId.includes('/') &&
+    suffix.length >= SHORTEST_SUFFIX &&
+    !!middle &&
+    address.includes(` ${middle}`)
+  );
 };
 
 const isInvented = ({ address, groupId }: GroupRequest, physicalId: string): boolean =>
@@ -220,7 +230,7 @@ const send = (
     .catch(ifUnsupported(() => call({})));
 };
 
-/** Control planes know `Stack` since 0.5.0, `Resource` since 0.7.0, and `Cancels` and `Request` since 0.8.0. */
+/** Control planes know `Stack` since 0.5.0, `Resource` since 0.7.0, and `Cancels`, `Request` and `Since` since 0.8.0. */
 const ifUnsupported =
   <T>(otherwise: () => Promise<T>) =>
   (error: unknown): Promise<T> => {
@@ -303,17 +313,19 @@ const undoCreation = async (
   until: number,
 ): Promise<Begun> => {
   const { groupId: ID, resource, properties } = request;
+  const Since = (await world.deploymentStart?.()) ?? FAR_AWAY;
   const Stack = {
     Resource: resourceOf(request, ID),
     Cancels: {
       Version: versionOf(resource?.now ?? properties),
       Takeover: resourceOf(request, takenOver(ID)),
+      Since,
     },
   };
   const { Kept } = await remove(world, request, { ID, Stack }, until).catch(
     ifUnsupported(async () => ({ Kept: true })),
   );
-  return Kept ? handBack(world, request, physicalId, until) : removed(request, physicalId);
+  return Kept ? handBack(world, request, physicalId, until, { Since }) : removed(request, physicalId);
 };
 
 /** Rolls a takeover back. The group stays, without what the takeover committed: that may name a role which the stack deletes next. */
@@ -322,6 +334,7 @@ const handBack = async (
   request: GroupRequest,
   physicalId: string,
   until: number,
+  limit: Pick<StackRequest, 'Since'> = {},
 ): Promise<Begun> => {
   const ID = request.groupId;
   const Resource = resourceOf(request, takenOver(ID));
@@ -330,7 +343,7 @@ const handBack = async (
     return world.api.call('Group.CommitGroup', {
       Spec: { ID, Properties: request.properties },
       RequestId: request.requestId,
-      Stack: { Version: Resource, Resource, Creates: true, RollsBack: true },
+      Stack: { Version: Resource, Resource, Creates: true, RollsBack: true, ...limit },
     });
   }).catch(ifUnsupported(async () => undefined));
   return request.wait && committed !== undefined && (await isUndoing(world, committed, until))

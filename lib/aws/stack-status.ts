@@ -14,5 +14,17 @@ export const stackStatus = async (
   return Stacks[0]?.StackStatus;
 };
 
+/**
+ * When the stack's current deployment began. Only an updated stack has a `LastUpdatedTime` (CloudFormation API Reference, "Stack").
+ * AWS does not state that a rollback leaves it unchanged; `try:aws` tests that, and a later time only keeps a group.
+ */
+export const deploymentStart = async (
+  client: CloudFormationClient,
+  stackId: string,
+): Promise<number | undefined> => {
+  const { Stacks = [] } = await client.send(new DescribeStacksCommand({ StackName: stackId }));
+  return (Stacks[0]?.LastUpdatedTime ?? Stacks[0]?.CreationTime)?.getTime();
+};
+
 export const isRollingBack = async (client: CloudFormationClient, stackId: string): Promise<boolean> =>
   (await stackStatus(client, stackId))?.includes('ROLLBACK') ?? false;

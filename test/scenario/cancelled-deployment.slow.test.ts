@@ -52,12 +52,13 @@ for (const cancelled of POINTS)
       ALONE,
     );
 
-    for (const owner of ['a user', 'a retained resource of the same name'])
+    for (const owner of ['a user', 'an identical retained resource', 'an identical retained takeover'])
       scenario(
         `keeps the group of ${owner}`,
         async (world) => {
+          if (owner.endsWith('takeover')) await world.commit(cattle('web', 0));
           if (owner === 'a user') await world.commit(WEB);
-          else await stackResource(world, 'Shop/Web', WEB, { ...WAIT, OnDelete: 'free' })('Create');
+          else await stackResource(world, 'Shop/Web', WEB, WAIT)('Create');
           await world.settle('web');
           const web = stackResource(world, 'Shop/Web', WEB, WAIT);
           await web('Create', { cancelled });
@@ -89,7 +90,49 @@ for (const cancelled of POINTS)
       );
   });
 
+describe("the rollback of a change of the group's ID", () => {
+  scenario(
+    'keeps a group that an earlier change has retained',
+    async (world) => {
+      const web = stackResource(world, 'Shop/Web', WEB, WAIT);
+      const spec = cattle('renamed', 1);
+      await web('Create');
+      await web('Update', { spec });
+      await web('Update', { spec: WEB, cancelled: 'before it starts' });
+      await web('Update', { spec, ...BACK });
+      expect(await imagesLater(world)).toEqual(['ami-0abc']);
+    },
+    ALONE,
+  );
+
+  scenario(
+    'deletes by physical ID, also if that contains the logical ID',
+    async (world) => {
+      const spec = cattle('shop-web-blue', 1);
+      const web = stackResource(world, 'Shop/web', spec, WAIT);
+      await web('Create');
+      await web('Update', { spec: cattle('shop-web-green', 1) });
+      await web('Delete', { spec, ...BACK });
+      expect(await imagesLater(world, spec.ID)).toEqual(['ami-0abc']);
+      expect(world.members('shop-web-green')).toEqual([]);
+    },
+    ALONE,
+  );
+});
+
 describe('a cancelled Create', () => {
+  scenario(
+    "keeps and reports its group if the deployment's start is unknown",
+    async (world) => {
+      const web = stackResource(world, 'Shop/Web', WEB, WAIT);
+      await web('Create', { cancelled: 'in its wait' });
+      expect(await web('Delete', { ...BACK, isUndated: true })).toMatchObject({ Status: 'SUCCESS' });
+      expect(await imagesLater(world)).toEqual(['ami-0abc']);
+      expect(JSON.stringify((await world.view('web')).State)).toContain('left running');
+    },
+    ALONE,
+  );
+
   scenario(
     'unwatches its group each time, if that is its removal policy',
     async (world) => {

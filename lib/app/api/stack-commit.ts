@@ -39,7 +39,7 @@ export const commitGroup = async (runtime: Runtime, { Stack, ...params }: Reques
   if (Spec === undefined || Document !== undefined)
     throw new InvalidInputError([{ path: 'Stack', message: 'needs Spec, and no Document' }]);
   const declaration = declarationOf(Stack, Spec, params.RequestId);
-  if (RollsBack) return onLatestRevision(() => rollBackStack(runtime, Spec, version, params, declaration));
+  if (RollsBack) return onLatestRevision(() => rollBackStack(runtime, Spec, Stack, params, declaration));
   const update = { version, ...(replaces === undefined ? {} : { replaces }) };
   const group = declaration?.isNew ? await runtime.store.read(groupId(Spec.ID)) : undefined;
   const { document, request } = declaration?.resource ?? {};
@@ -104,7 +104,7 @@ const record = (
 const rollBackStack = async (
   runtime: Runtime,
   template: SpecDocument,
-  version: string,
+  { Version: version, Since }: NonNullable<Request['Stack']>,
   { RequestId, Pretend = false }: Request,
   declaration: Declaration | undefined,
 ): Promise<Committed> => {
@@ -117,7 +117,7 @@ const rollBackStack = async (
   if (repeated !== undefined) return repeated as unknown as Committed;
   const updates = group?.stackUpdates ?? [];
   const takeover = declaration?.isNew ? declaration.resource.id : undefined;
-  const undone = takeover ? takeoverToUndo(updates, takeover) : updatesToUndo(updates, version);
+  const undone = takeover ? takeoverToUndo(updates, takeover, Since) : updatesToUndo(updates, version);
   const nothing = noop(ID);
   if (group === undefined || undone.length === 0) return nothing;
   if (!takeover && !Pretend) await record(runtime, ID, (current) => declaredBy(current, declaration));

@@ -30,6 +30,8 @@ export const isKeptAfterDelete = async (
       const change = { stackResources };
       if (Keeps) return { answer: true, change };
       if (record.watch === 'destroying') return { answer: false };
+      if (predatesDeployment(record, Stack))
+        return { answer: true, change: { skippedDelete }, event: ['group.kept', STILL_DECLARED] };
       if (declaring(stackResources).length > 0)
         return { answer: true, change: { ...change, skippedDelete }, event: ['group.kept', STILL_DECLARED] };
       return { answer: false, ...(record.watch !== 'watched' && { change }) };
@@ -54,6 +56,17 @@ const appliesTo = (
     !stackResources.some(({ id }) => id === Cancels.Takeover)
   );
 };
+
+/** A retained resource leaves the same record as an identical Create that is cancelled. Only the time of the commit differs. */
+const predatesDeployment = (
+  { stackUpdates = [] }: GroupRecord,
+  { Cancels }: NonNullable<Request['Stack']>,
+): boolean =>
+  Cancels !== undefined &&
+  !stackUpdates.some(
+    ({ version, before, at = 0 }) =>
+      version === Cancels.Version && before === undefined && at >= Cancels.Since,
+  );
 
 /**
  * Records the last resource's Delete, in the write that unwatches or destroys its group.

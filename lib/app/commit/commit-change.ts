@@ -80,7 +80,7 @@ export const documentFields = (
 const stackUpdatesAfter = (
   { origin: { stack } }: CommitRequest,
   record: GroupRecord | undefined,
-  { specHash }: CommittedRevision,
+  { specHash, at }: CommittedRevision,
 ): GroupChange => {
   if (stack === undefined) return {};
   if ('remaining' in stack) return { stackUpdates: stack.remaining };
@@ -89,7 +89,12 @@ const stackUpdatesAfter = (
     before: { number: known.revision, specHash: known.specHash },
   };
   return {
-    stackUpdates: withStackUpdate(known?.stackUpdates, { ...stack.update, committed: specHash, ...before }),
+    stackUpdates: withStackUpdate(known?.stackUpdates, {
+      ...stack.update,
+      committed: specHash,
+      at,
+      ...before,
+    }),
   };
 };
 

@@ -36,12 +36,13 @@ const stack = z.strictObject({
   RollsBack: z.boolean().optional(),
   Resource: version.optional(),
   Creates: z.boolean().optional(),
+  Since: z.number().optional(),
 });
 const stackDelete = z.strictObject({
   Resource: version,
   Keeps: z.boolean().optional(),
   Request: requestId,
-  Cancels: z.strictObject({ Version: version, Takeover: version }).optional(),
+  Cancels: z.strictObject({ Version: version, Takeover: version, Since: z.number() }).optional(),
 });
 /** A request must have either specs or a document. */
 const declares = (given: {

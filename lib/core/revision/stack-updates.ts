@@ -1,5 +1,5 @@
 import { contentHash } from '../base/content-hash.js';
-import type { SpecHash } from '../base/ids.js';
+import type { Instant, SpecHash } from '../base/ids.js';
 import { isJsonObject, type Json } from '../base/json.js';
 
 /** A request of CloudFormation that a group has accepted (docs/internals/protocol/rollouts.md#stack-rollbacks). */
@@ -10,6 +10,8 @@ export interface StackUpdate {
   readonly replaces?: string;
   /** The spec that the request committed; absent if it changed nothing. */
   readonly committed?: SpecHash;
+  /** The time of that commit; absent before 0.8.0. */
+  readonly at?: Instant;
   /** The revision that it replaced; absent if the group was not watched. */
   readonly before?: { readonly number: number; readonly specHash: SpecHash };
 }
@@ -55,8 +57,14 @@ export const reverted = (current: Json, committed: Json, before: Json): Json => 
   );
 };
 
-/** The requests by which this resource took the group over, unless another request has followed them. */
-export const takeoverToUndo = (updates: readonly StackUpdate[], resource: string): readonly StackUpdate[] => {
-  const other = updates.findIndex(({ replaces }) => replaces !== resource);
+/** The requests by which this resource took the group over `since` a time, unless another request has followed them. */
+export const takeoverToUndo = (
+  updates: readonly StackUpdate[],
+  resource: string,
+  since: Instant = 0,
+): readonly StackUpdate[] => {
+  const other = updates.findIndex(
+    ({ replaces, committed, at = 0 }) => replaces !== resource || (committed !== undefined && at < since),
+  );
   return other < 0 ? updates : updates.slice(0, other);
 };

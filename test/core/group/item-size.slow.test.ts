@@ -262,6 +262,7 @@ const lists = (claims: Claims, terminations: number) => {
       version: 'f'.repeat(32),
       replaces: 'f'.repeat(32),
       committed: 'f'.repeat(64),
+      at: 1_800_000_000_000,
       before: { number: n, specHash: 'f'.repeat(64) },
     })),
     served: many(5, (n) => ({

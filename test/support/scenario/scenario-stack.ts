@@ -8,6 +8,8 @@ interface Sent {
   readonly timeoutSeconds?: number;
   /** The stack's status, if it does not roll back. */
   readonly status?: string;
+  /** CloudFormation does not tell when the deployment began. */
+  readonly isUndated?: boolean;
   /**
    * CloudFormation stops waiting for this request at this point, and ignores its response. The call returns there, and the handler is
    * suspended until `goOn`.
@@ -37,10 +39,12 @@ export const stackResource = (
   let response: { Status?: string; Reason?: string; PhysicalResourceId?: string } = {};
   let last: { spec: SpecDocument; properties?: object } = { spec: first };
   let stack: Pick<Sent, 'rollsBack' | 'status'> = {};
+  let deployedAt = world.now();
   let goOn = async (): Promise<void> => {};
   const send = async (RequestType: 'Create' | 'Update' | 'Delete', sent: Sent = {}) => {
     const { spec = last.spec, timeoutSeconds = 900, cancelled } = sent;
     stack = sent;
+    if (RequestType !== 'Delete' && !sent.rollsBack) deployedAt = world.now();
     const properties = {
       ServiceToken: StackId,
       GroupId: spec.ID,
@@ -85,6 +89,7 @@ export const stackResource = (
       },
       isRollingBack: async () => stack.rollsBack ?? false,
       stackStatus: async () => stack.status,
+      deploymentStart: async () => (sent.isUndated ? Promise.reject(new Error('Rate exceeded')) : deployedAt),
       goOn: () => Promise.reject(new Error('one invocation has time for every wait')),
     });
     const handled = pass('before it starts').then(() => handle(event, context));
