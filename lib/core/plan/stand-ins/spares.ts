@@ -4,7 +4,7 @@ import type { Instant } from '../../base/ids.js';
 import type { Classified } from '../../member/classify.js';
 import { asideText } from '../../member/set-aside.js';
 import { type Blocker, deferred, type Wait, wait } from '../../wait.js';
-import type { Situation } from '../situation.js';
+import { type Situation, sizeOf } from '../situation.js';
 import { keepsZonesEven } from './even-zones.js';
 import { yieldsSpares } from './yield-quota.js';
 
@@ -41,7 +41,8 @@ export const heldSpares = (
   standIns: ReadonlySet<Classified>,
   { unclaimed, open, isRefillDue }: Demand,
 ): readonly Classified[] => {
-  if (unclaimed <= 0) return [];
+  // At size zero, a protected spare is ordinary surplus, so that a wait ends only when the group is empty.
+  if (unclaimed <= 0 || sizeOf(situation) === 0) return [];
   const spares = others.filter((entry) => standIns.has(entry));
   if (isRefillDue) return spares.slice(0, unclaimed);
   const starting = others.filter((entry) => !standIns.has(entry) && isStarting(entry)).length;

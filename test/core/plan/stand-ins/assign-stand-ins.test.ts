@@ -72,6 +72,18 @@ describe('a group with a stand-in', () => {
     },
   );
 
+  it('is not converged at size zero while a protected spare runs', () => {
+    const aside = [
+      { instance: standIn.id, as: 'protected', reason: 'job', at: NOON, until: NOON + MINUTE } as const,
+    ];
+    expect(plan({ size: 0 }, [standIn], { aside })).toMatchObject({
+      converged: false,
+      divergence: 0,
+      actions: [],
+      undone: [{ reason: 'protection' }],
+    });
+  });
+
   it('starts no ScaleInTimeout for a spare, and gives a later decrease all of it', () => {
     const runners = { ephemeral: true, scaleInTimeoutSeconds: 600 } as const;
     expect(plan(runners, [...two, recovered, standIn]).shrinking).toBeUndefined();
