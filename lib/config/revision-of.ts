@@ -3,7 +3,13 @@ import type { LogicalId, SpecHash } from '../core/base/ids.js';
 import { inRange, isIpv4, isReserved } from '../core/base/ip-range.js';
 import type { Issue } from '../core/base/issue.js';
 import { isJsonObject } from '../core/base/json.js';
-import type { Revision, StoredSpec, Subnet } from '../core/spec/group-spec.js';
+import {
+  type Allocation,
+  declaredSize,
+  type Revision,
+  type StoredSpec,
+  type Subnet,
+} from '../core/spec/group-spec.js';
 import { instancePluginOf } from '../core/spec/instance-plugin.js';
 import { quoted } from '../core/text/schema-issues.js';
 import type { FlavorRegistry } from '../ports/flavor.js';
@@ -24,7 +30,10 @@ export const revisionOf = (
   const parsed = parseGroup(stored.id, stored.properties, flavors, true);
   if (!parsed.ok) throw new InvalidInputError(parsed.issues);
   const { allocation, flavor, instance } = parsed.spec;
-  const quorum = flavors.find(flavor.plugin)?.quorum(flavor.properties, allocation);
+  // A cluster that is scaled to zero keeps its last copy, as a cluster of one does.
+  const isEmptied = declaredSize(allocation) === 0 && parsed.spec.scaling === undefined;
+  const quorumOf = (members: Allocation) => flavors.find(flavor.plugin)?.quorum(flavor.properties, members);
+  const quorum = quorumOf(allocation) ?? (isEmptied ? quorumOf({ kind: 'size', size: 1 }) : undefined);
   const targetGroups = ec2TargetGroups(instance.properties);
   const volumes = declaredVolumes(instance.properties);
   const interfaces = interfacesOf(instance.properties, allocation, stored.pins);

@@ -144,3 +144,79 @@ describe('AllowQuorumLoss', () => {
     },
   );
 });
+
+describe('Size: 0', () => {
+  const managers = (size: number) =>
+    cattle(ID, size, {
+      plugin: 'kubernetes/manager',
+      flavor: { Cluster: ID, Endpoint: 'api.example.com:6443' },
+    });
+
+  for (const size of [1, 3])
+    story(`keeps the last of ${size} Kubernetes managers until a destroy`, managers(size), async (world) => {
+      const plan = await commit(world, managers(0));
+      await world.advance(600);
+      expect([idsOf(world, ID).length, clusterOf(world, 'kubernetes').decides]).toEqual([1, true]);
+      for (const text of [plan, await status(world)]) expect(text).toMatch(/last copy.*destroy the group/);
+      await holdfast(world, `group destroy ${ID} --yes`);
+      await world.advance(300);
+      expect(idsOf(world, ID)).toEqual([]);
+    });
+
+  story('converges without members, and can grow', managers(0), async (world) => {
+    await world.advance(900);
+    expect((await holdfast(world, 'status')).exitCode).toBe(0);
+    await commit(world, managers(1));
+    await world.settle(ID, 900);
+  });
+});
+
+describe.each(['swarm', 'kubernetes'] as const)('groups of one that share a %s cluster', (kind) => {
+  const GROUPS = [ID, 'second', 'third'];
+  const properties = {
+    Updating: { AllowQuorumLoss: true, SkipBeforeInstanceDestroy: kind === 'swarm' ? 'drain' : null },
+  };
+  const flavor = { Cluster: ID, ...(kind === 'kubernetes' && { Endpoint: 'api.example.com:6443' }) };
+  const part = (index: number, more: More = {}, size = 1) =>
+    pets(
+      GROUPS[index] ?? '',
+      [0, 1, 2].slice(0, size).map((host) => `10.0.1.${20 + 10 * index + host}`),
+      { plugin: `${kind}/manager`, flavor, properties, ...more },
+    );
+  const all = (world: World) => GROUPS.flatMap((id) => idsOf(world, id));
+  const rollTogether = async (world: World, others: readonly number[]) => {
+    for (const index of others) {
+      await commit(world, part(index));
+      await world.settle(part(index).ID, 900);
+    }
+    const old = all(world);
+    const Specs = [0, ...others].map((index) => part(index, { run: NEW }));
+    await world.api('Group.CommitGroups', { Specs, Confirm: true });
+    await world.advance(900);
+    return old;
+  };
+
+  story('keep both of two members, and roll by way of three', part(0), async (world, [first]) => {
+    const old = await rollTogether(world, [1]);
+    expect(all(world)).toEqual(old);
+    expect(await status(world)).toContain('declare three members');
+    for (const size of [3, 1]) {
+      await commit(world, part(0, { run: NEW }, size));
+      await world.settle(ID, 1_800);
+    }
+    expect(all(world)).not.toContain(first);
+    expect(clusterOf(world, kind).decides).toBe(true);
+  });
+
+  story('replace three members in turn', part(0), async (world) => {
+    // Each group has planned before the first order is stored.
+    world.before(async ({ operation, input }) => {
+      if (operation === 'UpdateItem' && JSON.stringify(input).includes('rolling_update'))
+        await world.clock.sleep(5_000 - (world.clock.now() % 5_000));
+    });
+    const old = await rollTogether(world, [1, 2]);
+    expect(clusterOf(world, kind).decides).toBe(true);
+    for (const id of GROUPS) await world.settle(id, 1_800);
+    expect(all(world).filter((id) => old.includes(id))).toEqual([]);
+  });
+});

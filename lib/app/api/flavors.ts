@@ -1,21 +1,21 @@
 import { InvalidInputError, NotFoundError } from '../../core/base/errors.js';
-import { type GroupId, groupId, logicalId } from '../../core/base/ids.js';
+import { groupId, logicalId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import { bootText } from '../../core/spec/boot-text.js';
-import type { Allocation, Revision } from '../../core/spec/group-spec.js';
+import type { Allocation } from '../../core/spec/group-spec.js';
 import { firstOf } from '../../core/text/first-of.js';
 import { quoted } from '../../core/text/schema-issues.js';
 import type { Flavor } from '../../ports/flavor.js';
 import type { Params, Result } from '../api-types.js';
 import { askFlavor, asMemberOf, flavorContext } from '../health/ask-flavor.js';
-import { clusterPlace, foundingPath, viewWhenAllEnded } from '../health/ended-cluster.js';
+import { foundingPath, viewWhenAllEnded } from '../health/ended-cluster.js';
 import { OVERDUE_MS } from '../health/late-answers.js';
+import { neighboursOf } from '../health/neighbours.js';
 import { ownCheckOf } from '../health/own-check.js';
 import { runtimeFor } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
 import { preparedNow } from '../plugin-pins.js';
 import type { Runtime } from '../runtime.js';
-import { unlessDamaged } from '../unless-damaged.js';
 import { clusterReport } from '../views/cluster-report.js';
 import { allowRepairs } from './lifecycle.js';
 import { partnersOf } from './partners.js';
@@ -125,24 +125,6 @@ export const healthyMembers = async (
     ...(cluster?.kind === 'lost' ? { Survivors: survivorViews(all, answers, record.volumes) } : {}),
     ...(OtherGroups.length > 0 && { OtherGroups }),
   };
-};
-
-/** Other groups with nodes in the same cluster, such as its workers. */
-const neighboursOf = async (
-  runtime: Runtime,
-  id: GroupId,
-  revision: Revision,
-): Promise<readonly GroupId[]> => {
-  const path = foundingPath(runtime, revision);
-  const found: GroupId[] = [];
-  for (const { id: other, watch, status, revision: number } of await runtime.store.list()) {
-    if (watch !== 'watched' || status.asksNodes === undefined || other === id) continue;
-    const theirs = await unlessDamaged(
-      loadRevision(runtime, { id: other, specHash: status.asksNodes, revision: number }),
-    );
-    if (theirs && clusterPlace(runtime, theirs)?.path === path) found.push(other);
-  }
-  return found;
 };
 
 /** Validates the request here, to fail early. `reconcile` checks that the quorum is lost, right before it recovers. */

@@ -1,13 +1,14 @@
 import { budgetOf } from '../spec/amount.js';
-import type { Revision } from '../spec/group-spec.js';
+import { declaredSize, type Revision } from '../spec/group-spec.js';
 
 /**
  * How a cluster of one keeps its data through a replacement: a successor joins first, or the cluster grows to three members, from which
  * it may be able to shrink again (docs/internals/protocol/clusters.md#clusters-of-one).
  */
-export type WayToReplace = 'surge' | 'three-and-back' | 'three' | 'none';
+export type WayToReplace = 'surge' | 'three-and-back' | 'three' | 'none' | 'destroy';
 
 export const wayToReplace = ({ quorum, spec }: Revision): WayToReplace => {
+  if (declaredSize(spec.allocation) === 0) return 'destroy';
   if (quorum?.boundToFounder) return 'none';
   if (quorum?.staysListed) return 'three';
   return spec.allocation.kind === 'size' ? 'surge' : 'three-and-back';
@@ -21,5 +22,6 @@ export const WAY_TEXTS: Readonly<Record<WayToReplace, string>> = {
   surge: 'set Updating.MaxSurge to 1, so that its successor joins first',
   'three-and-back': 'declare three members, including this one, and one again when the group has converged',
   three: 'declare three members, including this one',
+  destroy: 'declare one member again, or destroy the group to delete the data',
   none: 'change the instance in place, or move to a new cluster that has an Endpoint',
 };

@@ -36,6 +36,8 @@ export interface Observation {
   readonly alarms?: ReadonlyMap<string, AlarmState> | 'unreadable';
   /** The member list of the cluster that the members form; absent when they form none, or it was not read. */
   readonly cluster?: ClusterView;
+  /** The number of voters in other groups, and one that is being terminated. Read only for a group with one copy of the data. */
+  readonly partners?: { readonly voters: number; readonly leaving?: InstanceId };
   readonly identity?: ClusterIdentity;
   /** Why an empty member might found or join another cluster than that of `identity`. */
   readonly identityDoubt?: string | undefined;

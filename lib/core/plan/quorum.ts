@@ -27,7 +27,7 @@ export const quorumKeeper = (situation: Situation): QuorumKeeper => {
   const { quorum } = revision;
   const { cluster } = observed;
   if (quorum === undefined) return { refusal: () => undefined, take: () => {} };
-  let going = group.orders.find(terminatesInstance)?.instance;
+  let going = group.orders.find(terminatesInstance)?.instance ?? observed.partners?.leaving;
   return {
     refusal: (entry, left) => {
       if (cluster === undefined) return refusalOf(revision, left, quorum.majorityOf);

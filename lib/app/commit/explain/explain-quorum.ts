@@ -10,6 +10,10 @@ import type { CommitEffects } from '../commit-effects.js';
 export const explainSmallQuorum = (commit: CommitEffects, runtime: Runtime): readonly string[] => {
   const { quorum, spec } = commit.revision;
   if (quorum === undefined || canLoseMember(quorum)) return [];
+  if (wayToReplace(commit.revision) === 'destroy')
+    return membersWithData(commit.records).length === 0
+      ? []
+      : [`One member stays while it has the last copy of the cluster's data: ${WAY_TEXTS.destroy}`];
   const rolls = commit.members.outdated > 0 && spec.updating.strategy === 'rolling';
   const isLast = hasOneCopy(commit) && oldMembers(runtime, spec).length === 0;
   const needsKey = rolls && !isLast && !spec.updating.allowQuorumLoss;

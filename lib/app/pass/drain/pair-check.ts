@@ -3,6 +3,7 @@ import { mayGoWithoutList, membersWithData } from '../../../core/cluster/without
 import { interruptionAt } from '../../../core/member/hooks.js';
 import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
 import type { DrainOrder } from '../../../core/order.js';
+import { partnerVoters, reliesOnPartners } from '../cluster/partner-voters.js';
 import { checkAllHealth } from '../look/look-at-group.js';
 import type { PassState } from '../pass-state.js';
 import { isComingBack } from './drain-task.js';
@@ -30,6 +31,9 @@ export const whyPairNeedsIt = async (
   order: DrainOrder,
   failed: boolean,
 ): Promise<string | undefined> => {
+  // The order is stored by now, so of two groups that planned at the same time, at least one sees the other's.
+  const rival = reliesOnPartners(state, order.instance) && (await partnerVoters(state))?.leaving;
+  if (rival) return `${rival} is leaving: one member of a quorum at a time`;
   const member = leavingMember(state, order);
   if (member === undefined || state.identity === undefined) return undefined;
   // The flavor `cluster` accepts no list of one while two members have been healthy, so only the drain's result shows the removal.

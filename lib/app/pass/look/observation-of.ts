@@ -13,6 +13,7 @@ import { scriptRefusal } from '../../launch-check/script-refusal.js';
 import { loadRevision } from '../../load-revision.js';
 import { limitsInForce } from '../../window/limits-in-force.js';
 import { maintenanceState } from '../../window/maintenance.js';
+import { partnerVoters } from '../cluster/partner-voters.js';
 import { keptForTargetGroup } from '../drain/refused-deregistration.js';
 import { keptForRefusedDrain } from '../drain/refused-drain.js';
 import { creditOf } from '../orders/admit-launches.js';
@@ -26,6 +27,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
   const limits = limitsInForce(revision.spec.scaling, now);
   const steady = await steadyRevision(state);
   const earlier = await earlierRevisions(state);
+  const partners = await partnerVoters(state);
   const kept = new Map([...keptForTargetGroup(state), ...keptForRefusedDrain(state), ...(state.kept ?? [])]);
   const { from: launchTurn } = creditOf(state);
   return {
@@ -43,6 +45,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
     ...(checksLaunches(runtime, revision) ? { launchCheck: state.launchChecked ? 'done' : 'possible' } : {}),
     ...(state.ruleAlarms === undefined ? {} : { ruleAlarms: state.ruleAlarms }),
     ...(state.cluster === undefined ? {} : { cluster: state.cluster }),
+    ...(partners && { partners }),
     ...(state.quorum === undefined ? {} : { quorum: state.quorum }),
     ...(revision.quorum && state.identity && { identity: state.identity }),
     ...(state.identityDoubt === undefined ? {} : { identityDoubt: state.identityDoubt }),

@@ -24,6 +24,7 @@ import { completePins } from '../../plugin-pins.js';
 import { publishEvents } from '../../publish-events.js';
 import { renderLaunch } from '../../render-launch.js';
 import { markStandby } from '../aside/stand-by.js';
+import { reliesOnPartners } from '../cluster/partner-voters.js';
 import { isSkipped } from '../drain/drain.js';
 import { drainSteps } from '../drain/drain-task.js';
 import { keepableMembers } from '../drain/refused-deregistration.js';
@@ -255,7 +256,8 @@ const terminationOrder = (state: PassState, action: Extract<Action, { kind: 'des
   if (member?.warm !== undefined || (member !== undefined && isNeverListed(member, now)))
     return { kind: 'destroy', ...order };
   const hook = hookOf(state, member);
-  if (!drains && !balanced && hook === undefined) return { kind: 'destroy', ...order };
+  if (!drains && !balanced && hook === undefined && !reliesOnPartners(state, instance))
+    return { kind: 'destroy', ...order };
   // Connection draining and the flavor's drain each get the timeout, and the hook its own. A Spot interruption cuts all short.
   const deadline = now + (drains && balanced ? 2 * timeout : timeout) + (hook?.timeoutSeconds ?? 0) * 1000;
   const taken = member?.leavingBy?.kind === 'interruption' ? Math.max(now, member.leavingBy.at) : deadline;

@@ -1,0 +1,47 @@
+import type { InstanceId } from '../../../core/base/ids.js';
+import { type ClusterMember, runsOn } from '../../../core/cluster/cluster.js';
+import { losesData, membersWithData } from '../../../core/cluster/without-list.js';
+import type { Observation } from '../../../core/group/observation.js';
+import { interruptionAt } from '../../../core/member/hooks.js';
+import { isPresent } from '../../../core/member/instance.js';
+import { terminatingInstances } from '../../../core/order.js';
+import { neighboursOf } from '../../health/neighbours.js';
+import type { PassState } from '../pass-state.js';
+
+const outsideVoters = ({ cluster, records }: PassState): readonly ClusterMember[] =>
+  cluster?.kind === 'read'
+    ? cluster.members.filter((it) => it.votes && !records.some((own) => isPresent(own) && runsOn(own, it)))
+    : [];
+
+/** The member has its group's only copy of the data, so its removal relies on voters outside the group. */
+export const reliesOnPartners = (state: PassState, instance: InstanceId): boolean => {
+  if (state.revision.quorum === undefined || state.group.watch !== 'watched') return false;
+  const [only, ...more] = membersWithData(state.records);
+  if (only?.id !== instance || more.length > 0 || interruptionAt(only) !== undefined) return false;
+  return losesData(state, only) && outsideVoters(state).length > 0;
+};
+
+/**
+ * Reads the cluster's other groups, if a member relies on them. Orders are read before records, which show a termination once its
+ * order is closed (docs/internals/protocol/clusters.md#clusters-of-one).
+ */
+export const partnerVoters = async (state: PassState): Promise<Observation['partners']> => {
+  const { runtime, group, revision } = state;
+  const [first] = revision.quorum ? membersWithData(state.records) : [];
+  if (first === undefined || !reliesOnPartners(state, first.id)) return undefined;
+  const voters = new Set<string>();
+  let leaving: InstanceId | undefined;
+  for (const id of await neighboursOf(runtime, group.id, revision)) {
+    const ordered = terminatingInstances((await runtime.store.read(id))?.orders ?? []);
+    const records = await runtime.store.instances(id);
+    for (const voter of outsideVoters(state)) {
+      const known = records.filter((it) => runsOn(it, voter));
+      const record = known.find(isPresent) ?? known[0];
+      if (record === undefined) continue;
+      voters.add(voter.name);
+      // An instance that shuts down may still answer.
+      if (voter.reachable && (ordered.has(record.id) || !isPresent(record))) leaving ??= record.id;
+    }
+  }
+  return { voters: voters.size, ...(leaving && { leaving }) };
+};
