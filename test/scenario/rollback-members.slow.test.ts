@@ -2,7 +2,15 @@ import { describe, expect } from 'vitest';
 import { withTemplateVersion } from '../../lib/local/ec2/add-to-world.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { ALIAS, publishImage } from '../support/scenario/scenario-images.js';
-import { AS_ON_AWS, BAD, deploy, NEW, OLD, running } from '../support/scenario/scenario-rollbacks.js';
+import {
+  AS_ON_AWS,
+  BAD,
+  deploy,
+  NEW,
+  OLD,
+  release,
+  running,
+} from '../support/scenario/scenario-rollbacks.js';
 import { became, ID } from '../support/scenario/scenario-rollouts.js';
 import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
@@ -91,6 +99,37 @@ describe('a rollback replaces no pet that runs its target', () => {
       await world.api('Group.Restart', { ID, Confirm: true });
       await became(world, 'rolled-back', 3, 3_600);
       expect(running(world, good).filter((it) => first.includes(it))).toHaveLength(2);
+    },
+    AS_ON_AWS,
+  );
+});
+
+describe('a rollback keeps the other images that its target converged with', () => {
+  scenario(
+    'after a revert to an alias that has moved',
+    async (world) => {
+      const first = publishImage(world);
+      await deploy(world, db({ ImageId: ALIAS }));
+      publishImage(world);
+      await world.commit(db({ ImageId: BAD }));
+      await world.advance(60);
+      await deploy(world, db({ ImageId: ALIAS }));
+      expect(running(world, first)).toHaveLength(2);
+      await deploy(world, db({ ImageId: BAD }));
+      expect(running(world, first)).toHaveLength(1);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
+    'after an adoption',
+    async (world) => {
+      const tags = { 'infrakit.group': ID, 'infrakit.config.hash': 'bootstrap' };
+      for (let count = 0; count < 3; count += 1) world.others.launchForeign({ tags });
+      await world.advance(300);
+      publishImage(world);
+      await deploy(world, release(ALIAS, {}, 3), release(BAD, { Updating: { OnFailure: 'rollback' } }, 3));
+      expect(running(world, OLD)).toHaveLength(2);
     },
     AS_ON_AWS,
   );

@@ -12,6 +12,8 @@ export interface RolledBackTo {
   /** Present if the config has aliases. */
   readonly images?: readonly string[];
   readonly templateVersion?: string;
+  /** The target converged with the members from before this time, so their images count as its own. */
+  readonly acceptedBefore?: Instant;
   /** Later launches have another boot script from a flavor plugin, which EC2 does not show. */
   readonly before?: Instant;
 }
@@ -52,12 +54,15 @@ const runsTarget = (member: Compared, { rolledBackTo: target, rollsSince }: InFo
   hasImages(member, target) &&
   member.launchedAt < (target.before ?? Number.POSITIVE_INFINITY);
 
+export type TargetImages = Pick<RolledBackTo, 'images' | 'templateVersion' | 'acceptedBefore'>;
+
 export const hasImages = (
-  { imageId = '', templateVersion }: Compared,
-  wanted: Pick<RolledBackTo, 'images' | 'templateVersion'>,
+  { imageId = '', templateVersion, launchedAt, afterRestart = 0 }: Compared,
+  wanted: TargetImages,
 ): boolean =>
-  (wanted.images?.includes(imageId) ?? true) &&
-  templateVersion === (wanted.templateVersion ?? templateVersion);
+  Math.max(launchedAt, afterRestart) < (wanted.acceptedBefore ?? 0) ||
+  ((wanted.images?.includes(imageId) ?? true) &&
+    templateVersion === (wanted.templateVersion ?? templateVersion));
 
 /** EC2's clock may lag ours, so `afterRestart` marks launches ordered after a restart. */
 const predatesRoll = (member: Compared, { configHash, restartBefore }: InForce): boolean =>

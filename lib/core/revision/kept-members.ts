@@ -1,9 +1,9 @@
 /** A rollback replaces no member that runs its target's config and images (docs/internals/protocol/rollouts.md#rollbacks). */
 
-import type { ConfigHash } from '../base/ids.js';
+import type { ConfigHash, Instant } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 import { type InstanceRecord, isPresent } from '../member/instance.js';
-import { hasImages, type RolledBackTo } from '../member/outdated.js';
+import { hasImages, type RolledBackTo, type TargetImages } from '../member/outdated.js';
 import type { Revision } from '../spec/group-spec.js';
 import { imageOf } from './candidate.js';
 import { wasRefreshedSince } from './history.js';
@@ -37,19 +37,36 @@ export const keptMembers = (
   return {
     revision: group.revision + 1,
     configHashes: [...new Set(hashes)].slice(0, MOST_HASHES),
-    ...pinnedImages(revision),
-    // EC2 reports launch times in whole seconds.
-    ...(hasOtherScript && { before: Math.floor((restart?.at ?? 0) / 1000) * 1000 }),
+    ...targetImages(group, revision, restores),
+    ...(hasOtherScript && { before: wholeSecond(restart?.at ?? 0) }),
   };
 };
 
-const pinnedImages = (revision: Revision): Pick<RolledBackTo, 'images' | 'templateVersion'> => {
+/** EC2 reports launch times in whole seconds. */
+const wholeSecond = (time: Instant): Instant => Math.floor(time / 1000) * 1000;
+
+/**
+ * An adoption, or a return to a config whose alias has moved, leaves members up to date on other images than the pinned ones. This reads
+ * `finished`, because an interrupted rollback is steady without having converged.
+ */
+const acceptedUntil = (
+  { history, finished, rolledBackTo }: GroupRecord,
+  target: number,
+): Instant | undefined => {
+  const entry = history.find(({ number }) => number === target);
+  if (entry !== undefined && finished?.includes(target)) return wholeSecond(entry.at);
+  return rolledBackTo?.revision === target ? rolledBackTo.acceptedBefore : undefined;
+};
+
+const targetImages = (group: GroupRecord, revision: Revision, target: number): TargetImages => {
+  const acceptedBefore = acceptedUntil(group, target);
   const { images, launchTemplateVersion: templateVersion } = revision.pins;
   const resolved = Object.values(images);
   const named = revision.pools.flatMap((pool) => imageOf(revision, pool) ?? []);
   return {
     ...(resolved.length > 0 && { images: [...new Set([...resolved, ...named])] }),
     ...(templateVersion !== undefined && { templateVersion }),
+    ...(acceptedBefore !== undefined && { acceptedBefore }),
   };
 };
 
@@ -60,7 +77,7 @@ export const hasOtherImages = (
   members: readonly InstanceRecord[],
 ): boolean => {
   const { configHash } = target.spec;
-  const wanted = pinnedImages(target);
+  const wanted = targetImages(group, target, target.number);
   return (
     wasRefreshedSince(group, target.number, configHash) ||
     members.some(

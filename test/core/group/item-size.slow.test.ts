@@ -251,6 +251,7 @@ const lists = (claims: Claims, terminations: number) => {
       configHashes: Array(8).fill('f'.repeat(64)),
       images: Array(4).fill('ami-0123456789abcdef0'),
       templateVersion: '10000',
+      acceptedBefore: 1_800_000_000_000,
     },
     barredConfigs: many(15, hash),
     stackResources: many(STACK_RESOURCES_KEPT, () => ({
