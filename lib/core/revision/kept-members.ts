@@ -28,18 +28,32 @@ export const keptMembers = (
 ): RolledBackTo => {
   const earlier = group.rolledBackTo?.configHashes ?? [];
   const hashes = [revision.spec.configHash, targetConfig, ...(earlier[0] === targetConfig ? earlier : [])];
-  const restart = group.history.findLast(
-    (it) => it.number > restores && ['restart', 'refresh'].includes(originOf(it)),
-  );
   const hasOtherScript =
     before?.spec.configHash === targetConfig &&
     JSON.stringify(before.pins.prepared) !== JSON.stringify(revision.pins.prepared);
+  const until = hasOtherScript ? sameScriptUntil(group, restores) : undefined;
   return {
     revision: group.revision + 1,
     configHashes: [...new Set(hashes)].slice(0, MOST_HASHES),
     ...targetImages(group, revision, restores),
-    ...(hasOtherScript && { before: wholeSecond(restart?.at ?? 0) }),
+    ...(until !== undefined && { before: wholeSecond(until) }),
   };
+};
+
+/** When a flavor plugin's script for the target's config may first have changed; `undefined` if no later roll can have changed it. */
+const sameScriptUntil = ({ history, finished }: GroupRecord, restores: number): Instant | undefined => {
+  let previous = history.find(({ number }) => number === restores);
+  if (previous === undefined || !finished?.includes(restores)) return 0;
+  const { configHash, specHash } = previous;
+  for (const entry of history.filter(({ number }) => number > restores).reverse()) {
+    if (entry.number !== previous.number + 1) return previous.at;
+    const rolls =
+      entry.configHash !== previous.configHash ||
+      ['restart', 'refresh', 'rollback'].includes(originOf(entry));
+    if (rolls && entry.configHash === configHash && entry.specHash !== specHash) return entry.at;
+    previous = entry;
+  }
+  return undefined;
 };
 
 /** EC2 reports launch times in whole seconds. */
