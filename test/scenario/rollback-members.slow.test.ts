@@ -134,3 +134,20 @@ describe('a rollback keeps the other images that its target converged with', () 
     AS_ON_AWS,
   );
 });
+
+scenario(
+  'a rollback that replaces no member ends a failed rollout, which would hold every Refresh',
+  async (world) => {
+    publishImage(world);
+    await deploy(world, release(ALIAS, { Updating: { OnFailure: 'continue', Deadline: '10m' } }));
+    const bad = publishImage(world, true);
+    await world.api('Group.Restart', { ID, Confirm: true });
+    await became(world, 'failed', 2, 3_600);
+    for (const id of running(world, bad)) world.others.terminate(id);
+    await world.advance(5);
+    await world.api('Group.Rollback', { ID });
+    await world.advance(400);
+    expect((await world.record(ID)).rollout).toMatchObject({ status: 'superseded' });
+  },
+  AS_ON_AWS,
+);

@@ -39,7 +39,9 @@ export const beginRollout = (
   const outdated = facts.outdated + facts.outdatedUnderWay;
   const replaces = rolls && outdated > 0;
   if (freshId === undefined || !(replaces || tries)) {
-    const last = superseded ?? rollout;
+    // A failed rollout holds every `Refresh`, so a rollback ends it even if no member is left to replace.
+    const isUndone = rollout?.status === 'failed' && (currentRollback(group)?.number ?? 0) > rollout.to;
+    const last = isUndone ? supersededBy(rollout, group, revision, now) : (superseded ?? rollout);
     return last === undefined ? {} : { rollout: last };
   }
   const begun = newRollout(group, revision, outdated + facts.fresh, now, freshId);
@@ -72,14 +74,9 @@ const kept = (rollout: Rollout, { number, spec }: Revision): Rollout => {
   return { ...current, status: 'stopped', reason: 'Updating.Strategy is opportunistic now' };
 };
 
-const supersededBy = (
-  rollout: Rollout,
-  { configHash }: Pick<GroupRecord, 'configHash'>,
-  { number }: Revision,
-  now: Instant,
-): Rollout => {
-  const why =
-    rollout.configHash === configHash ? 'a restart was requested' : `revision ${number} was committed`;
+const supersededBy = (rollout: Rollout, group: GroupRecord, { number }: Revision, now: Instant): Rollout => {
+  const isRestart = rollout.configHash === group.configHash && currentRollback(group) === undefined;
+  const why = isRestart ? 'a restart was requested' : `revision ${number} was committed`;
   return {
     ...rollout,
     status: 'superseded',
