@@ -1,7 +1,6 @@
 import { contentHash } from '../core/base/content-hash.js';
 import { HoldfastError } from '../core/base/errors.js';
 import type { Json } from '../core/base/json.js';
-import { FAR_AWAY } from '../core/group/group-record.js';
 import type { Clock } from '../ports/clock.js';
 import type { Committed, GroupView, Method, Params, Result } from './api-types.js';
 import { whyCannotConverge, whyUnproved } from './cannot-converge.js';
@@ -58,6 +57,8 @@ export class GroupResourceError extends HoldfastError {
 const TRANSIENT: ReadonlySet<string> = new Set(['Unanswered', 'Throttled', 'Conflict']);
 const RETRY_MS = 5_000;
 const POLL_MS = 10_000;
+/** CloudFormation waits at most this long for a request (`ServiceTimeout` of AWS::CloudFormation::CustomResource). */
+const LONGEST_REQUEST_MS = 3_600_000;
 /** CloudFormation's random suffixes have about twelve characters. */
 const SHORTEST_SUFFIX = 10;
 
@@ -313,7 +314,7 @@ const undoCreation = async (
   until: number,
 ): Promise<Begun> => {
   const { groupId: ID, resource, properties } = request;
-  const Since = (await world.deploymentStart?.()) ?? FAR_AWAY;
+  const Since = (await world.deploymentStart?.()) ?? world.clock.now() - LONGEST_REQUEST_MS;
   const Stack = {
     Resource: resourceOf(request, ID),
     Cancels: {

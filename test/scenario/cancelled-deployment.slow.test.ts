@@ -122,10 +122,22 @@ describe("the rollback of a change of the group's ID", () => {
 
 describe('a cancelled Create', () => {
   scenario(
-    "keeps and reports its group if the deployment's start is unknown",
+    "destroys a group of the last hour if the deployment's start is unknown",
     async (world) => {
       const web = stackResource(world, 'Shop/Web', WEB, WAIT);
       await web('Create', { cancelled: 'in its wait' });
+      await web('Delete', { ...BACK, isUndated: true });
+      expect(await imagesLater(world)).toEqual([]);
+    },
+    ALONE,
+  );
+
+  scenario(
+    "keeps and reports an older group if the deployment's start is unknown",
+    async (world) => {
+      const web = stackResource(world, 'Shop/Web', WEB, WAIT);
+      await web('Create', { cancelled: 'in its wait' });
+      await world.advance(3_600);
       expect(await web('Delete', { ...BACK, isUndated: true })).toMatchObject({ Status: 'SUCCESS' });
       expect(await imagesLater(world)).toEqual(['ami-0abc']);
       expect(JSON.stringify((await world.view('web')).State)).toContain('left running');
