@@ -215,7 +215,7 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     group: spread('swarm/manager', { Size: 3 }),
     begin: async (world) => {
       await world.api('Group.Evacuate', { Zone: 'eu-west-1a', Reason: 'test', For: '20m' });
-      return {};
+      return { mayLoseData: () => true };
     },
     shows: '2 of 3 members are in eu-west-1',
     event: 'cluster.unbalanced',

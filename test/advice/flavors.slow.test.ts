@@ -74,6 +74,8 @@ const LAST = [
   'group destroy-instance',
   'group report-unhealthy',
   'group unwatch',
+  'group watch',
+  'group destroy ',
 ];
 /** Values for the steps that add a key. Other edits correct a key that the flavor has accepted already. */
 const ADDED: Readonly<Record<string, Json>> = {
@@ -89,7 +91,7 @@ const stepsOf = (
 ): readonly Step[] =>
   kinds.flatMap((kind) =>
     [undefined, 'report' as const].flatMap((offers) => {
-      const named = ['no-logical-id', 'no-leader'].includes(kind) ? instance : resource;
+      const named = ['no-logical-id', 'no-leader', 'zones-unbalanced'].includes(kind) ? instance : resource;
       const cause = { kind: kind as CauseKind, resource: named, instances: instance, count: 3, offers };
       return stepsFor({ name: 'diverged', why: '', cause, instance, canRollBack: true }, where);
     }),

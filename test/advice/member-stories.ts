@@ -72,6 +72,7 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     },
     isNotice: true,
     staysConverged: true,
+    standInSeconds: 1_800,
     steps: ['edit Repair.Rebalance'],
   },
   'zone-avoided': {

@@ -72,7 +72,7 @@ describe('an operator who follows `status` ends the incident', () => {
           expect((await holdfast(world, `group wait ${ID} --timeout 10s`)).exitCode).toBe(0);
 
         expect(await followAdvice(world, remedies), out).toEqual(story.steps);
-        await world.settle(ID, 60);
+        await world.settle(ID, story.standInSeconds ?? 60);
         expect(
           world
             .software()

@@ -28,6 +28,8 @@ export interface Ec2Story extends Expected {
   /** `status` exits with 0. */
   readonly isNotice?: true;
   readonly staysConverged?: true;
+  /** How long a converged group may still run a stand-in after the last step. */
+  readonly standInSeconds?: number;
   readonly except?: Exceptions;
 }
 

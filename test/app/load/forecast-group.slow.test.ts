@@ -48,7 +48,7 @@ describe('Scaling.Short on the local cloud', () => {
     expect(committed?.Plan).toContain(
       'Short has learned from 3 days of history: a forecast 250 of App/Load needs 2.5 instances, with 0.5 in reserve',
     );
-    expect(committed?.Warnings).toEqual([]);
+    expect(committed?.Warnings).toEqual([expect.stringContaining('Scaling.Short leaves no headroom')]);
     await convergedAt(3);
     await plane.clock.advance(62 * MINUTE_MS);
     const described = await view();

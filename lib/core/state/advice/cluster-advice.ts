@@ -177,9 +177,13 @@ export const CLUSTER_ADVICE: Advice<ClusterCause> = {
           `group restart ${it.group}`,
           'replaces the members one at a time, and spreads them over the zones',
         )
-      : run(
-          `group destroy-instance ${it.group} ${it.resource}`,
-          'replaces this member, which is not the leader, in the zone with the fewest',
+      : losing(
+          run(
+            `group destroy-instance ${it.group} ${it.resource}`,
+            'replaces this member, which is not the leader, in the zone with the fewest',
+          ),
+          'all members are healthy',
+          'the files on its own disks; its successor copies the data of the cluster',
         ),
   ],
   'zones-too-few': (it) => [edit(it, it.key ?? 'Instance.Properties.Subnets', 'use three zones')],
