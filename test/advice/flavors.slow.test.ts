@@ -171,6 +171,8 @@ for (const subject of SUBJECTS) {
           await world.advance(5);
           await world.api('Group.StopUpdate', { ID });
         }
+        if (line.startsWith('group watch'))
+          await world.until('the unwatch has ended', async () => (await world.record(ID)).watch === 'free');
         await expectAccepted(world, line);
       }
     },

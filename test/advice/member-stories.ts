@@ -66,8 +66,11 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
   'one-zone': {
     group: spreadCattle(ID, 3),
     begin: async (world) => {
-      for (const Zone of ['eu-west-1a', 'eu-west-1b'])
-        await world.api('Group.Evacuate', { Zone, Reason: 'test', For: '10m' });
+      for (const { id, subnet } of world.members(ID).slice(1)) {
+        fault(world, { kind: 'no-capacity', subnet, forMs: 300_000 });
+        world.others.terminate(id);
+      }
+      await world.advance(3_600);
       return { edit: { 'Repair.Rebalance': true } };
     },
     isNotice: true,
