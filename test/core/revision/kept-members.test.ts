@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { specHash } from '../../../lib/core/base/ids.js';
 import { isOutdated } from '../../../lib/core/member/outdated.js';
 import { keptMembers } from '../../../lib/core/revision/kept-members.js';
 import { groupOf, NOON, revisionOf } from '../../support/planner/planner-samples.js';
@@ -6,9 +7,9 @@ import { groupOf, NOON, revisionOf } from '../../support/planner/planner-samples
 it("keeps only the members from before a restart that changed a flavor plugin's script", () => {
   const revision = revisionOf();
   const { configHash } = revision.spec;
-  const before = { ...revision, pins: { ...revision.pins, prepared: {} } };
+  const before = { ...revision, pins: { ...revision.pins, prepared: { inits: {}, by: {} } } };
   const restart = { number: 2, specHash: revision.specHash, configHash, at: NOON + 500, origin: 'restart' };
-  const first = { ...restart, number: 1, specHash: 'first', at: NOON - 60_000, origin: 'api' };
+  const first = { ...restart, number: 1, specHash: specHash('first'), at: NOON - 60_000, origin: 'api' };
   const rolledBackTo = keptMembers(groupOf({ revision: 2, history: [restart, first], finished: [1] }), {
     revision,
     before,
@@ -27,12 +28,16 @@ const keptLaunches = (steps: string, restores: number, finished = [restores]) =>
   const revision = revisionOf();
   const { configHash } = revision.spec;
   const history = steps.split(', ').map((step, at) => {
-    const [origin, specHash] = step.split(' ');
-    return { number: at + 1, origin, specHash, configHash, at: NOON + (at + 1) * 60_000 };
+    const [origin = '', spec = ''] = step.split(' ');
+    return { number: at + 1, origin, specHash: specHash(spec), configHash, at: NOON + (at + 1) * 60_000 };
   });
   const rolledBackTo = keptMembers(
     groupOf({ revision: history.length, history: [...history].reverse(), finished }),
-    { revision, before: { ...revision, pins: { ...revision.pins, prepared: {} } }, restores },
+    {
+      revision,
+      before: { ...revision, pins: { ...revision.pins, prepared: { inits: {}, by: {} } } },
+      restores,
+    },
   );
   const inForce = {
     configHash,
