@@ -39,8 +39,9 @@ export const beginRollout = (
   const outdated = facts.outdated + facts.outdatedUnderWay;
   const replaces = rolls && outdated > 0;
   if (freshId === undefined || !(replaces || tries)) {
-    // A failed rollout holds every `Refresh`, so a rollback ends it even if no member is left to replace.
-    const isUndone = rollout?.status === 'failed' && (currentRollback(group)?.number ?? 0) > rollout.to;
+    // A failed rollout holds every `Refresh`, so a rollback or revert ends it even if no member is left to replace.
+    const isUndone =
+      rollout?.status === 'failed' && (outdated === 0 || (currentRollback(group)?.number ?? 0) > rollout.to);
     const last = isUndone ? supersededBy(rollout, group, revision, now) : (superseded ?? rollout);
     return last === undefined ? {} : { rollout: last };
   }

@@ -108,13 +108,15 @@ describe('beginRollout', () => {
     expect(begin(some, { rollout: carrying, restartBefore: NOON - MINUTE }).superseded).toBeUndefined();
   });
 
-  it('leaves a finished rollout unchanged', () => {
+  it('leaves a finished rollout unchanged, unless it failed and no member is outdated', () => {
     const over = (change: Partial<Rollout>) => rolloutOf({ configHash: V3, endedAt: NOON - 1, ...change });
     for (const status of ['failed', 'succeeded', 'rolled-back', 'superseded'] as const) {
       const { rollout, superseded } = begin(some, { rollout: over({ status }) });
       expect(superseded).toBeUndefined();
       expect(rollout?.id).toBe(FRESH);
-      expect(begin(none, { rollout: over({ status }) })).toEqual({ rollout: over({ status }) });
+      const ended = begin(none, { rollout: over({ status }) });
+      if (status === 'failed') expect(ended.rollout?.status).toBe('superseded');
+      else expect(ended).toEqual({ rollout: over({ status }) });
     }
   });
 
