@@ -1,5 +1,5 @@
 import { hasOtherImages } from '../../core/revision/kept-members.js';
-import { leftForNewer, rollbackTarget } from '../../core/revision/rollback-target.js';
+import { leftForNewer, revertTarget, rollbackTarget } from '../../core/revision/rollback-target.js';
 import type { Runtime } from '../runtime.js';
 import { checkAlarms } from './check/check-alarms.js';
 import type { CommitEffects } from './commit-effects.js';
@@ -7,8 +7,8 @@ import { readableRevision } from './draft-revision.js';
 import type { Origin } from './origin.js';
 
 /**
- * Turns a document into a rollback if an alarm would refuse it and it returns to the config of the default rollback target or of
- * `leftForNewer`. That alarm may not clear before the release is undone. @returns `undefined` for any other commit.
+ * Turns a document into a rollback if an alarm would refuse it and it returns to the config of the default rollback target,
+ * `revertTarget` or `leftForNewer`. That alarm may not clear before the release is undone. @returns `undefined` for any other commit.
  */
 export const revertOrigin = async (
   runtime: Runtime,
@@ -16,8 +16,10 @@ export const revertOrigin = async (
 ): Promise<Origin | undefined> => {
   if (origin.again || record === undefined || before === undefined) return undefined;
   const usual = rollbackTarget(record);
-  const target = 'why' in usual || usual.configHash !== spec.configHash ? leftForNewer(record) : usual;
-  if (target?.configHash !== spec.configHash || record.configHash === spec.configHash) return undefined;
+  const target = ['why' in usual ? undefined : usual, revertTarget(record), leftForNewer(record)].find(
+    (it) => it?.configHash === spec.configHash,
+  );
+  if (target === undefined || record.configHash === spec.configHash) return undefined;
   const isRefused =
     origin.resumed?.reverts || (begins && (await checkAlarms(runtime, spec.updating.alarms)).issues?.length);
   const stored = isRefused

@@ -2,7 +2,7 @@ import type { Admission } from '../access/signature.js';
 import type { CommittedRevision, GroupRecord } from '../group/group-record.js';
 import { changesImages, originOf } from './origin.js';
 import type { RevisionFacts } from './revision-standing.js';
-import { type RevisionHistory, rollbackTarget } from './rollback-target.js';
+import { type RevisionHistory, revertTarget, rollbackTarget } from './rollback-target.js';
 
 /** How many of the newest revisions the group's item lists. */
 export const HISTORY_KEPT = 10;
@@ -55,7 +55,7 @@ const pruned = (group: RevisionFacts, current: CommittedRevision): readonly Comm
 
 const LONGEST_HISTORY = HISTORY_KEPT + 5;
 
-/** Entries that stay while there is room: the newest document, a later edit, and the first release after the rollback's target with its predecessor. */
+/** Entries that stay while there is room: a revert's target, the newest document, a later edit, and the first release after the rollback's target with its predecessor. */
 const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
   const { history } = group;
   const target = rollbackTarget(group);
@@ -65,7 +65,14 @@ const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
       : history.findLast((it) => it.number > target.number && it.configHash !== target.configHash);
   const predecessor = release && history.find(({ number }) => number === release.number - 1);
   const written = history.find((it) => it.edited || isFromDocument(it));
-  return [history.find(isFromDocument), written, release, predecessor].filter((it) => it !== undefined);
+  const reverted = revertTarget(group)?.number;
+  return [
+    history.find(({ number }) => number === reverted),
+    history.find(isFromDocument),
+    written,
+    release,
+    predecessor,
+  ].filter((it) => it !== undefined);
 };
 
 /** Whether a user's file or template made a revision. Earlier releases recorded an edit like a file. */

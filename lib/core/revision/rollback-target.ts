@@ -41,6 +41,13 @@ export const rollbackTarget = (record: RevisionHistory): SteadyRevision | { read
   return found ?? { why: 'no revision with another config has converged' };
 };
 
+/** The target of a reverted file. A file cannot name the images from before a restart, so it goes back to the previous config. */
+export const revertTarget = (record: RevisionHistory): SteadyRevision | undefined => {
+  const history = record.history.map(({ newImages: _, ...entry }) => entry);
+  const target = rollbackTarget({ ...record, history });
+  return 'why' in target ? undefined : target;
+};
+
 const isGood = (record: RevisionFacts, number: number): boolean =>
   hasConverged(record, number) && !isWithdrawn(record, number);
 
