@@ -1,7 +1,11 @@
 import { expect } from 'vitest';
 import { releasedCode } from '../support/released.js';
 import { scenario } from '../support/scenario/scenario.js';
-import { cattle } from '../support/scenario/scenario-specs.js';
+import { ALIAS, age, publishImage } from '../support/scenario/scenario-images.js';
+import { AS_ON_AWS, deploy, running } from '../support/scenario/scenario-rollbacks.js';
+import { became, ID } from '../support/scenario/scenario-rollouts.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
+import type { World } from '../support/world.js';
 
 scenario(
   'a stand-in that 0.6.0 has launched serves its member after the upgrade',
@@ -23,3 +27,64 @@ scenario(
   },
   { alone: true },
 );
+
+const db = (Strategy = 'rolling', ids: readonly string[] = PET_ADDRESSES, Subnets = ['subnet-1']) =>
+  pets(ID, ids, {
+    instance: { RunInstancesInput: { InstanceType: 't3.small', ImageId: ALIAS }, Subnets },
+    properties: { Refresh: '7d', Updating: { Strategy, HealthTimeout: '5m' } },
+  });
+
+/** Each begins a rollout that replaces one pet, and returns the group's file. */
+const ROLLS: Record<string, (world: World) => Promise<typeof db>> = {
+  'a restart': async (world) => {
+    publishImage(world, true);
+    await world.api('Group.Restart', { ID, Confirm: true });
+    await became(world, 'paused', 2, 3_600);
+    return db;
+  },
+  'a Refresh': async (world) => {
+    publishImage(world, true);
+    await age(world, ID, 8);
+    await world.api('Group.DescribeGroup', { ID, Fresh: true });
+    await became(world, 'paused', 2, 3_600);
+    return db;
+  },
+  'a new subnet': async (world) => {
+    const subnets = ['subnet-1', 'subnet-2'];
+    const grown = (strategy?: string) => db(strategy, [...PET_ADDRESSES, '10.0.2.20'], subnets);
+    await world.commit(db('rolling', PET_ADDRESSES, subnets));
+    await world.advance(60);
+    await world.commit(grown());
+    return grown;
+  },
+};
+
+for (const [name, roll] of Object.entries(ROLLS))
+  scenario(
+    `a rollback of ${name} from 0.7.0 keeps pets, and so does a downgrade while the group is opportunistic`,
+    async (world) => {
+      const released = await releasedCode('0.7.0');
+      world.plane.deploy(released);
+      const good = publishImage(world);
+      await deploy(world, db());
+      const first = running(world, good);
+      const kept = () => running(world, good).filter((id) => first.includes(id));
+      const file = await roll(world);
+
+      world.plane.deploy();
+      await world.api('Group.Rollback', { ID });
+      await world.settle(ID, 3_600);
+      expect(kept()).toHaveLength(2);
+      const members = running(world, good);
+      expect(members).toHaveLength((await world.record(ID)).declared);
+
+      await deploy(world, file('opportunistic'));
+      world.plane.deploy(released);
+      await world.api('Group.DescribeGroup', { ID, Fresh: true });
+      await world.advance(900);
+      expect(running(world, good)).toEqual(members);
+      await deploy(world, file('rolling'));
+      expect(kept()).toEqual([]);
+    },
+    AS_ON_AWS,
+  );
