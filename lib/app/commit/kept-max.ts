@@ -4,18 +4,25 @@ import { getAt } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { holdInForce } from '../../core/plan/desired-size.js';
 import { type KeptValue, withKept } from '../../core/revision/later-changes.js';
-import { declaredSize, type Revision } from '../../core/spec/group-spec.js';
+import { declaredSize, followsLoad, type Revision } from '../../core/spec/group-spec.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import { sizedNow } from '../window/limits-in-force.js';
 
 export const MAX = ['Scaling', 'Max'];
+export const SIZE = ['Allocation', 'Size'];
 
 interface InForce {
   readonly record: GroupRecord;
   readonly current: Revision;
   readonly now: Instant;
 }
+
+const sizeInForce = ({ record, current, now }: InForce): number => {
+  // No pass may have applied a new hold yet.
+  const scaled = holdInForce(record, now) ?? record.scaled;
+  return declaredSize(sizedNow(current, now, { ...record, scaled }).spec.allocation);
+};
 
 /** Keeps the current `Max` if the restored one is below the size in force. A kept size that has no `Max` now gets none. */
 export const keptMax = (
@@ -24,9 +31,7 @@ export const keptMax = (
   keepsSize = false,
 ): readonly KeptValue[] => {
   const max = getAt(restored, MAX);
-  // No pass may have applied a new hold yet.
-  const scaled = holdInForce(record, now) ?? record.scaled;
-  const size = declaredSize(sizedNow(current, now, { ...record, scaled }).spec.allocation);
+  const size = sizeInForce({ record, current, now });
   if (typeof max !== 'number' || max >= size) return [];
   const { scaling } = current.spec;
   if (scaling === undefined) return keepsSize ? [{ path: ['Scaling'], value: undefined }] : [];
@@ -46,5 +51,31 @@ export const withKeptMax = (
   return {
     parsed: parsed.value,
     line: `Keeps Scaling.Max at ${kept?.value}: ${spec.scaling?.max} is below the desired size. Copy that into your file or template`,
+  };
+};
+
+/** A restored spec that follows no load would drop to its `Size`, so the size that the load has set takes its place. */
+export const keptLoadSize = (inForce: InForce, restored: Json): readonly KeptValue[] => {
+  const follows = ['Track', 'Rules'].flatMap((key) => getAt(restored, ['Scaling', key]) ?? []).length > 0;
+  if (follows || !followsLoad(inForce.current.spec.scaling)) return [];
+  const size = sizeInForce(inForce);
+  return size > Number(getAt(restored, SIZE)) ? [{ path: SIZE, value: size }] : [];
+};
+
+/** A reverted document or a stack's rollback with that size, and its plan line; `undefined` if its own is enough. */
+export const withLoadSize = (
+  { parser, clock }: Pick<Runtime, 'parser' | 'clock'>,
+  { spec, properties }: ParsedSpec,
+  record: GroupRecord,
+  current: Revision,
+): { readonly parsed: ParsedSpec; readonly says: readonly string[] } | undefined => {
+  const [kept] = keptLoadSize({ record, current, now: clock.now() }, properties);
+  const parsed = kept && parser.group(spec.id, withKept(properties, [kept]), true);
+  if (!parsed?.ok) return undefined;
+  return {
+    parsed: parsed.value,
+    says: [
+      `Keeps Allocation.Size at ${kept?.value}: the group stops following its load. Copy that into your file or template`,
+    ],
   };
 };

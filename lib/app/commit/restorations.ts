@@ -22,7 +22,7 @@ import { plainText } from '../../core/text/plain-text.js';
 import { plural } from '../../core/text/plural.js';
 import type { Runtime } from '../runtime.js';
 import { endedBy } from './commit-rules.js';
-import { keptMax } from './kept-max.js';
+import { keptLoadSize, keptMax } from './kept-max.js';
 import { readSteps } from './read-steps.js';
 
 /** A spec that a rollback can commit. */
@@ -32,7 +32,7 @@ export interface Restoration {
   readonly admission: Admission;
   /** The target's config hash, if a kept subnet changes it. */
   readonly targetConfig?: ConfigHash;
-  /** The target's `Max` is below the size in force. */
+  /** The target's `Max`, or its `Size` if it has no `Scaling`, is below the size in force. */
   readonly keepsMax?: true;
   /** Plan lines that list the values that differ from the target's. */
   readonly says: readonly string[];
@@ -129,23 +129,29 @@ const restoration = (rollback: Rollback, keepsSize: boolean, later: readonly Kep
     !agreeAt(good.properties, current.properties, ['Allocation']);
   const interfaces = { path: INTERFACES, value: getAt(current.properties, INTERFACES) };
   const placed = keepsSize ? keptSubnets(record, good, current) : undefined;
+  const sized = keepsSize ? withAllocation(good.properties, allocation) : good.properties;
+  const grown = keptLoadSize(rollback, withKept(sized, later));
+  const keepsMax = (good.spec.scaling ? keptMax(rollback, good.properties) : grown).length > 0;
   const kept = [
     ...later,
+    ...grown,
     ...keptMax(rollback, withKept(good.properties, later), keepsSize),
     ...(placed?.values ?? []),
     ...(keepsInterfaces && current.interfaces !== undefined ? [interfaces] : []),
   ];
   const { subnets, interfaces: places } = current.pins;
   return {
-    properties: withKept(keepsSize ? withAllocation(good.properties, allocation) : good.properties, kept),
+    properties: withKept(sized, kept),
     pins: kept.includes(interfaces)
       ? { ...good.pins, subnets, interfaces: places }
       : { ...good.pins, ...(placed && { subnets: placed.subnets }) },
     admission: admissionOf(record, good.number),
-    ...(keptMax(rollback, good.properties).length > 0 && { keepsMax: true }),
+    ...(keepsMax && { keepsMax }),
     ...(placed && { targetConfig: good.spec.configHash }),
     says: [
-      ...(keepsSize ? [`Keeps ${plural(size, 'instance')}: scaled since revision ${good.number}`] : []),
+      ...(keepsSize && grown.length === 0
+        ? [`Keeps ${plural(size, 'instance')}: scaled since revision ${good.number}`]
+        : []),
       ...(kept.length === 0
         ? []
         : [`Keeps ${keyNames(kept.map(({ path }) => path))}: changed since revision ${good.number}`]),

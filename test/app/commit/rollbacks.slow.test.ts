@@ -116,3 +116,42 @@ it('a release that interrupts a rollback may not grow from a target that its tea
     fallbackLimit: { configHash, instances: 0 },
   });
 });
+
+describe('the size of a group that stops following its load', () => {
+  const file = (image: string, more = {}, size = 2) =>
+    cattle(ID, size, {
+      run: { ImageId: `ami-0${image}` },
+      properties: { Updating: { Alarms: ['errors'] }, ...more },
+    });
+  const Tags = { team: 'y' };
+  const grownAfter = async (good: SpecDocument) => {
+    await alarmAfter(
+      good,
+      file('b', { Scaling: { Min: 1, Max: 8, Rules: [{ Alarm: 'busy', Change: '+1' }] } }),
+    );
+    await scale(7);
+  };
+
+  it('is a conflict after the command, until a file has copied it', async () => {
+    await grownAfter(file('a'));
+    expect((await api('Group.Rollback', { ID })).Plan).toContain('Keeps Allocation.Size');
+    await rolled();
+    await expect(merge(file('a', { Tags }))).rejects.toThrow('conflict at Allocation.Size (live: 7)');
+    await merge(file('a', {}, 7));
+    expect((await merge(file('a', {}, 6)))?.Changed).toBe(true);
+  });
+
+  it('stays after a revert and the next file', async () => {
+    await grownAfter(file('a'));
+    expect((await merge(file('a')))?.Plan).toContain('Keeps Allocation.Size at 7');
+    await rolled();
+    await merge(file('a', { Tags }));
+    expect(await stored()).toEqual(file('a', { Tags }, 7));
+  });
+
+  it('stays with its Max after an interrupted revert to fixed limits', async () => {
+    await grownAfter(web('a'));
+    await interrupted();
+    expect((await stored()).Properties).toMatchObject({ Allocation: { Size: 7 }, Scaling: { Max: 8 } });
+  });
+});

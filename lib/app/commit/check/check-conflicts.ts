@@ -15,7 +15,7 @@ import { keyNames } from '../../../core/text/key-names.js';
 import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { Findings } from '../findings.js';
-import { MAX } from '../kept-max.js';
+import { MAX, SIZE } from '../kept-max.js';
 import { appliedProperties } from '../last-applied.js';
 import { readSteps } from '../read-steps.js';
 import { loweredMax } from './lowered-max.js';
@@ -95,11 +95,12 @@ const overwrittenValues = async (
   const found = await findConflicts(runtime, record, commit);
   const rollback = loweredMax(record, commit);
   if (found === undefined && rollback === undefined) return undefined;
+  const kept = commit.current?.spec.scaling ? MAX : SIZE;
   const conflicts = [
     ...(found ?? [])
-      .filter(({ path }) => rollback === undefined || path.join() !== MAX.join())
+      .filter(({ path }) => rollback === undefined || path.join() !== kept.join())
       .map(({ step, path }) => ({ change: changeText(step), path })),
-    ...(rollback ? [{ change: describeChange(rollback), path: MAX }] : []),
+    ...(rollback ? [{ change: describeChange(rollback), path: kept }] : []),
   ];
   return [...new Set(conflicts.map(({ change }) => change))].map((change) => ({
     change,

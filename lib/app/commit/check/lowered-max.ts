@@ -1,5 +1,6 @@
 import type { CommittedRevision, GroupRecord } from '../../../core/group/group-record.js';
 import { isFromDocument } from '../../../core/revision/history.js';
+import { declaredSize } from '../../../core/spec/group-spec.js';
 import type { CommitEffects } from '../commit-effects.js';
 import { lastFile } from '../last-applied.js';
 
@@ -10,8 +11,11 @@ export const loweredMax = (
 ): CommittedRevision | undefined => {
   const [live, next] = [current?.spec.scaling, parsed.spec.scaling];
   const rollback = record.history.find(({ keepsMax }) => keepsMax);
-  if (rollback === undefined || live === undefined || next === undefined || next.max >= live.max)
-    return undefined;
+  // Without `Scaling`, the rollback has kept the size instead.
+  const lowers = live
+    ? next !== undefined && next.max < live.max
+    : (next?.max ?? declaredSize(parsed.spec.allocation)) < record.declared;
+  if (rollback === undefined || !lowers) return undefined;
   const file = lastFile(record);
   const last =
     file?.revision ?? record.history.find((it) => it !== rollback && isFromDocument(it))?.number ?? 0;

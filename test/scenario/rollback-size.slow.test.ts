@@ -1,0 +1,36 @@
+import { expect } from 'vitest';
+import { scenario } from '../support/scenario/scenario.js';
+import { AS_ON_AWS, NEW, OLD, release, running } from '../support/scenario/scenario-rollbacks.js';
+import { ID } from '../support/scenario/scenario-rollouts.js';
+import { stackResource } from '../support/scenario/scenario-stack.js';
+
+const Scaling = { Min: 2, Max: 4, Rules: [{ Alarm: 'busy', Change: '+2' }] };
+
+for (const kind of ['the command', 'OnFailure', 'a file', 'a stack'])
+  scenario(
+    `a rollback by ${kind} to a revision without Scaling keeps the size that the load has set`,
+    async (world) => {
+      const { cloudwatch } = world.cloud;
+      const Updating = {
+        Alarms: ['errors'],
+        ...(kind === 'OnFailure' && { OnFailure: 'rollback', Bake: '1h' }),
+      };
+      const [good, bad] = [release(OLD, { Updating }), release(NEW, { Updating, Scaling })];
+      const stack = stackResource(world, 'app/Web', good);
+      cloudwatch.setAlarm('errors', 'OK');
+      cloudwatch.setAlarm('busy', 'OK');
+      await (kind === 'a stack' ? stack('Create') : world.commit(good));
+      await world.settle(ID, 3_600);
+      await (kind === 'a stack' ? stack('Update', { spec: bad }) : world.commit(bad));
+      await world.advance(600);
+      cloudwatch.setAlarm('busy', 'ALARM');
+      await world.until('the growth', () => running(world, NEW).length === 4, 900);
+      cloudwatch.setAlarm('errors', 'ALARM');
+      if (kind === 'the command') await world.api('Group.Rollback', { ID, Confirm: true });
+      if (kind === 'a file') await world.commit(good, { Confirm: true });
+      if (kind === 'a stack') await stack('Update', { spec: good, rollsBack: true });
+      await world.settle(ID, 3_600);
+      expect(running(world, OLD)).toHaveLength(4);
+    },
+    AS_ON_AWS,
+  );
