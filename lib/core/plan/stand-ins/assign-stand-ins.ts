@@ -9,11 +9,12 @@ import { declaredSize } from '../../spec/group-spec.js';
 import { countOf } from '../launch/held-by-cluster.js';
 import { canStandIn } from '../remove/silent-members.js';
 import { placesOnOrder, type Situation, sizeOf, standInsOnOrder, staying } from '../situation.js';
+import { keepsZonesEven } from './even-zones.js';
 import { type Need, needsOf, standsInForFailed } from './needs.js';
 import { probeOf, relapsedStandIn, withProbeResult } from './probe.js';
 import { dueSpares, heldSpares } from './spares.js';
 import { type Kept, NO_STAND_INS, type StandIns } from './stand-in-state.js';
-import { takingOver } from './take-over.js';
+import { lacksVerdict, swapRefills, takingOver } from './take-over.js';
 import { mayHaveUnrecorded, recordedOrInferred } from './unrecorded.js';
 
 /** Adds the stand-ins to a situation. Their back-off ends with the last member that needs one. */
@@ -82,7 +83,8 @@ const assign = (situation: Situation): StandIns => {
   const recorded = new Set(present.filter(({ member }) => member.standIn !== undefined));
   const first = claimsBeside(recorded);
   const standIns = beyondSize(situation, present, recorded, first);
-  const claims = standIns.size === recorded.size ? first : claimsBeside(standIns);
+  const isSame = standIns.size === recorded.size && [...standIns].every((entry) => recorded.has(entry));
+  const claims = isSame ? first : claimsBeside(standIns);
   const available = standIns.size + standInsOnOrder(situation);
   const vacant = standIns.size === 0 ? 0 : vacantPlaces(situation, present, standIns);
   // A spare that has left a place to a refill serves for that place, and no longer for its recovered member.
@@ -136,8 +138,22 @@ const claimsOf = (situation: Situation, present: readonly Classified[], relapsed
       else if (before !== undefined && keepsStandIn(situation, entry, before, isDue))
         claims.push({ entry, before, launches: false, cause: before.cause });
     }
-    return claims.sort((a, b) => rankOf(a) - rankOf(b)).slice(0, sizeOf(situation));
+    claims.sort((a, b) => rankOf(a) - rankOf(b));
+    return releasingSilent(situation, standIns, claims).slice(0, sizeOf(situation));
   };
+};
+
+/** A stand-in without a verdict is no spare and gets no stand-in, if the others cover every member that is not healthy. */
+const releasingSilent = (
+  situation: Situation,
+  standIns: ReadonlySet<Classified>,
+  claims: readonly Claim[],
+): readonly Claim[] => {
+  const silent = new Set([...standIns].filter(lacksVerdict));
+  if (silent.size === 0 || !keepsZonesEven(situation)) return claims;
+  const others = claims.filter(({ entry }) => !silent.has(entry));
+  const usable = standIns.size - silent.size;
+  return needyOf(others).length <= usable ? others.slice(0, usable) : claims;
 };
 
 /** The evidence may end after the launch, as when a failed member falls silent. That makes neither it nor its stand-in surplus. */
@@ -170,9 +186,12 @@ const beyondSize = (
   claims: readonly Claim[],
 ): ReadonlySet<Classified> => {
   const empty = vacantPlaces(situation, present, recorded);
-  if (empty === 0) return new Set([...recorded, ...successors(situation, present, recorded, claims)]);
-  const placed = takingOver(situation, recorded, needyOf(claims), empty);
-  return new Set([...recorded].filter((entry) => !placed.has(entry)));
+  const needy = needyOf(claims);
+  const swapped = (all: readonly Classified[]) => swapRefills(situation, present, new Set(all), needy);
+  if (empty === 0) return swapped([...recorded, ...successors(situation, present, recorded, claims)]);
+  const placed = takingOver(situation, recorded, needy, empty);
+  const left = [...recorded].filter((entry) => !placed.has(entry));
+  return placed.size === empty ? swapped(left) : new Set(left);
 };
 
 /**

@@ -6,6 +6,7 @@ import { excessOf, isLeftOut } from '../headcount.js';
 import type { Progress } from '../remove/removal.js';
 import { removalOrder } from '../remove/removal-order.js';
 import type { Situation } from '../situation.js';
+import { lacksVerdict } from './take-over.js';
 
 /**
  * The members that lose their stand-ins and count towards the size again, because a smaller size has left them no place. The extra
@@ -45,7 +46,7 @@ export const needlessStandIns = (
   if (all.length <= needed.length) return [];
   const spares = new Set(all.filter(({ protection }) => protection === undefined));
   // The members count for the zones, so the stand-ins that stay are those that can take over.
-  return removalOrder(holders, undefined, { replaced: new Set(), spares })
+  return removalOrder(holders, new Set(all.filter(lacksVerdict)), { replaced: new Set(), spares })
     .filter((entry) => spares.has(entry))
     .slice(0, all.length - needed.length);
 };

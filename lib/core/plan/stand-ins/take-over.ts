@@ -39,6 +39,34 @@ export const takingOver = (
   return chosen;
 };
 
+/** The instance was never healthy, and its grace has ended without a failed check. Repair does not terminate it. */
+export const lacksVerdict = ({ bucket, pastGrace, member }: Classified): boolean =>
+  bucket === 'unknown' && pastGrace && !member.everHealthy;
+
+/**
+ * The stand-ins after each refill without a verdict has swapped roles with an older, healthy spare that no other member needs. The
+ * refill is then surplus. Its termination empties no place, so no further refill follows.
+ */
+export const swapRefills = (
+  situation: Situation,
+  present: readonly Classified[],
+  standIns: ReadonlySet<Classified>,
+  needy: readonly Classified[],
+): ReadonlySet<Classified> => {
+  const refills = present.filter(
+    (it) => lacksVerdict(it) && !(standIns.has(it) || it.protection || it.standby || it.member.untagged),
+  );
+  if (refills.length === 0 || !keepsZonesEven(situation)) return standIns;
+  const claimed = needy.filter((entry) => !refills.includes(entry)).length;
+  const spares = [...standIns].filter(({ bucket }) => bucket === 'healthy');
+  const swapped = new Set(standIns);
+  for (const spare of spares.slice(0, Math.max(0, standIns.size - claimed))) {
+    const refill = refills.find((it) => !swapped.has(it) && it.member.launchedAt > spare.member.launchedAt);
+    if (refill !== undefined) swapped.add(refill).delete(spare);
+  }
+  return swapped;
+};
+
 const hasRepairedPastBreaker = ({ breaker: { holding, breaker }, members }: Situation): boolean =>
   holding &&
   members.some(

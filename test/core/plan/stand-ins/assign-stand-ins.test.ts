@@ -99,6 +99,37 @@ describe('a group with a stand-in', () => {
   });
 });
 
+describe.each([
+  ['in a zone that is not served', booting('i-r', 11 * MINUTE, { ...C, unanswered: true })],
+  ['that is silent', unreached('i-r', 11 * MINUTE, C)],
+])('a refill %s', (_, refill) => {
+  const spare = healthy('i-s', { ...A, launchedAt: NOON - 20 * MINUTE, standIn: 'early' });
+  const spec = { pools: ZONES, updating: { strategy: 'opportunistic' } } as const;
+  const claimant = healthy('i-2', { ...B, hasStandIn, healthSince: NOON });
+
+  it.each([
+    ['healthy members', two],
+    ['a recovered member', [healthy('i-1', A), claimant]],
+    ['an outdated member', [healthy('i-1', A), healthy('i-2', { ...B, configHash: V2 })]],
+    ['another spare', [healthy('i-1', A), claimant, healthy('i-t', { ...B, ...fresh, standIn: 'early' })]],
+  ])('leaves its place to the spare, beside %s', (_, others) => {
+    const members = [...others, spare, refill];
+    const first = plan(spec, members);
+    expect(first.standInMarks?.get(spare.id)).toEqual({});
+    // A pass can die between its marks and its orders.
+    for (const { actions } of [first, plan(spec, marked(members, first))])
+      expect(actions).toMatchObject([{ kind: 'destroy', instance: 'i-r' }]);
+    expect(plan(spec, marked([...others, spare], first))).toMatchObject({ actions: [], converged: true });
+  });
+
+  it('costs no other member while it is protected', () => {
+    const aside = [
+      { instance: refill.id, as: 'protected', reason: 'job', at: NOON, until: NOON + MINUTE } as const,
+    ];
+    expect(plan(spec, [...two, spare, refill], { aside }).actions).toEqual([]);
+  });
+});
+
 describe('a rollout that has ended', () => {
   const leaving = [...two, healthy('i-3'), standIn];
 
