@@ -88,6 +88,26 @@ describe('a spare in the wrong zone takes over without an alarm', () => {
     );
 });
 
+scenario(
+  'a spare serves while the launch of a refill has no answer, and that launch happens once',
+  async (world) => {
+    const { members, blip, serving } = await site(world);
+    await blip(members[0]);
+    let isDown = true;
+    world.before(({ operation }) => {
+      if (isDown && operation === 'RunInstances') throw refusal('InternalError', 'internal', 500);
+    });
+    world.others.terminate(members[1]);
+    await world.advance(20 * 60);
+    expect([serving(), (await world.record('web')).orders]).toMatchObject([3, [{ kind: 'launch' }]]);
+    expect(world.cloud.cloudwatch.alarms().filter(({ state }) => state === 'ALARM')).toEqual([]);
+    isDown = false;
+    await world.advance(12 * 60);
+    expect([(await world.view('web')).Converged, world.books.all().length]).toEqual([true, 5]);
+  },
+  OPTIONS,
+);
+
 describe('a full quota', () => {
   scenario(
     'takes the spares of an idle group, for the start of a warm member too',
@@ -137,6 +157,21 @@ describe('a full quota', () => {
       world.others.shutDown(running(world, 'db')[0]?.id ?? '');
       await world.advance(3 * 60);
       expect([running(world, 'web').length, serving()]).toEqual([4, 0]);
+      await world.until('the site', () => serving() === 3, 15 * 60);
+    },
+    OPTIONS,
+  );
+
+  scenario(
+    'takes that probe only after its hook',
+    async (world) => {
+      await world.commit(pets('db', ['a']));
+      const { fail, serving } = await site(world, { Hooks: { BeforeEnd: { Timeout: '5m' } } });
+      world.faults.add({ kind: 'vcpu-quota', vcpus: 8 });
+      fail(() => running(world, 'db').length === 0);
+      world.others.shutDown(running(world, 'db')[0]?.id ?? '');
+      await world.advance(13 * 60);
+      expect((await world.record('web')).orders).toMatchObject([{ hook: { timeoutSeconds: 300 } }]);
       await world.until('the site', () => serving() === 3, 15 * 60);
     },
     OPTIONS,
