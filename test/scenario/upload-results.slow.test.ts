@@ -131,7 +131,9 @@ describe('status', () => {
     await world.advance(120);
     expect(await holdfast(world, 'status')).toMatchObject({
       exitCode: 0,
-      out: expect.stringContaining(`web: unmanaged instance\n  Holdfast did not launch ${copy}`),
+      out: expect.stringContaining(
+        `web: unmanaged instance\n  1 of 1 healthy\n  Holdfast did not launch ${copy}`,
+      ),
     });
     world.others.terminate(copy);
     await world.advance(180);

@@ -75,6 +75,8 @@ const pairLines = (played: readonly Played<Facts>[]): readonly string[] => {
 
 /** The rules that only one series checks. */
 const OWN_SERIES: Readonly<Record<string, string>> = {
+  converged: 'healing',
+  zones: 'healing',
   traffic: 'account',
   undo: 'account',
   heal: 'account',

@@ -1,7 +1,7 @@
 import { parseDuration } from '../../../lib/core/base/duration.js';
 import type { Json } from '../../../lib/core/base/json.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
-import { isLive, isPresent } from '../../../lib/core/member/instance.js';
+import { isLive } from '../../../lib/core/member/instance.js';
 import {
   type LaunchOrder,
   type Order,
@@ -268,7 +268,9 @@ const isAsClusterRuns = (
 ): boolean => {
   if (!['paused', 'stopped', 'failed'].includes(group.rollout?.status ?? '')) return false;
   const records = [...(table.instances.get(group.id)?.values() ?? [])].map(({ value }) => value);
-  const healthy = records.filter((it) => isPresent(it) && it.everHealthy && it.health === 'healthy');
+  const healthy = records.filter(
+    (it) => it.goneAt === undefined && isLive(it.state) && it.everHealthy && it.health === 'healthy',
+  );
   return (
     (group.backoff.failures + (group.fallbackBackoff?.failures ?? 0) > 0 ||
       records.some((it) => !it.everHealthy)) &&

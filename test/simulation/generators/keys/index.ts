@@ -22,7 +22,7 @@ const SCENES: readonly SceneOf[] = [
   gateScene,
   workerScene,
   spotScene,
-  zoneScene,
+  (luck) => luck.one([zoneScene, rebalanceScene])(luck),
   imagesScene,
   launchScene,
   loadScene,
@@ -33,7 +33,6 @@ const SCENES: readonly SceneOf[] = [
   byHandScene,
   jointScene,
   emergencyScene,
-  rebalanceScene,
 ];
 
 const SECOND_MS = 1_000;
