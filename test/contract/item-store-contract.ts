@@ -387,15 +387,6 @@ export function itemStoreContract(name: string, makeWorld: () => Promise<StoreWo
         expect(await store.fleet()).toEqual({});
       });
 
-      test('it stores quota refusals independently of the freeze', async () => {
-        const quotaRefusals = [
-          { group: freshGroupId(), market: 'spot', class: 'g', firstAt: NEW_YEAR, lastAt: NEW_YEAR } as const,
-        ];
-        await store.putQuotaRefusals(quotaRefusals);
-        await store.putFleet({});
-        expect(await store.fleet()).toEqual({ quotaRefusals });
-      });
-
       test('it stores one evacuation per zone, independently of the freeze, until it is removed', async () => {
         const evacuation = (zone: string, reason = 'half dead') => ({
           zone,
@@ -416,6 +407,16 @@ export function itemStoreContract(name: string, makeWorld: () => Promise<StoreWo
         for (const zone of ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'])
           await store.putEvacuation(zone, undefined);
         expect(await store.fleet()).toEqual({});
+      });
+
+      // This comes last, because the tests share the fleet's item.
+      test('it stores quota refusals independently of the freeze', async () => {
+        const quotaRefusals = [
+          { group: freshGroupId(), market: 'spot', class: 'g', firstAt: NEW_YEAR, lastAt: NEW_YEAR } as const,
+        ];
+        await store.putQuotaRefusals(quotaRefusals);
+        await store.putFleet({});
+        expect(await store.fleet()).toEqual({ quotaRefusals });
       });
     });
   });
