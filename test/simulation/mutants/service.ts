@@ -70,6 +70,13 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     file: 'lib/core/plan/stand-ins/spares.ts',
     find: 'open + starting',
     replace: 'open',
+    also: [
+      {
+        file: 'lib/core/plan/remove/surplus.ts',
+        find: 'keepsBooting: keepsZonesEven(situation)',
+        replace: 'keepsBooting: false',
+      },
+    ],
     rule: 'churn',
     series: 'healing',
     story: 'member-dies-beside-a-spare',
