@@ -19,17 +19,15 @@ export const outageOf = (situation: Situation): Outage | undefined => {
     (at, entry) => (hasDoneJob(entry) ? Math.max(at, entry.member.jobDoneAt ?? 0) : at),
     group.status.outage?.since ?? now.instant,
   );
-  return now.reached(since + bootMs(situation)) ? { since, overdue: true } : { since };
+  // EC2's delay postpones the report, but a later launch must not withdraw it.
+  const isDelayed = !group.status.outage?.overdue && members.some(isInitializing);
+  const patience = Math.max(bootMs(situation), isDelayed ? INITIALIZING_SECONDS * 1000 : 0);
+  return now.reached(since + patience) ? { since, overdue: true } : { since };
 };
 
 /** The time that one new member may take. */
-export const bootMs = ({ group, spec, revision, members }: Situation): number =>
-  (Math.max(
-    spec.repair.graceSeconds,
-    isRolling(group.rollout) ? spec.updating.healthTimeoutSeconds : 0,
-    // EC2's delay postpones the report of an outage, but a later launch must not withdraw it.
-    !group.status.outage?.overdue && members.some(isInitializing) ? INITIALIZING_SECONDS : 0,
-  ) +
+export const bootMs = ({ group, spec, revision }: Situation): number =>
+  (Math.max(spec.repair.graceSeconds, isRolling(group.rollout) ? spec.updating.healthTimeoutSeconds : 0) +
     (revision.pins.capabilities?.provisionSeconds ?? 0) +
     (spec.hooks?.beforeService?.timeoutSeconds ?? 0)) *
   1000;
