@@ -7,7 +7,8 @@ export interface LeaderMutant extends Edit {
   readonly also?: readonly Edit[];
   readonly rule: Rule;
   readonly theme?: Theme;
-  readonly seed: number;
+  readonly seed?: number;
+  readonly story?: string;
 }
 
 export const LEADER_MUTANTS: readonly LeaderMutant[] = [
@@ -66,7 +67,7 @@ export const LEADER_MUTANTS: readonly LeaderMutant[] = [
     find: 'it.leftOut || ',
     replace: '',
     rule: 'repair',
-    seed: 43_035_013,
+    story: 'a recovery during a rollout',
   },
   {
     name: 'ignore Keep',

@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
-import { runStory } from './run-story.js';
+import { recoveryDuringRollout, runStory } from './run-story.js';
 
 it.each([
   ['keeps a recovered leader until the replica that was left out is gone', 20_401_223],
-  ['keeps a recovered leader while a rollout still checks the replica that was left out', 43_035_013],
   ['returns from the volumes of removed logical IDs when its leader is lost during a move', 50_004_761],
 ])('%s', async (_, seed) => {
   expect((await runStory(seed)).violation).toBeUndefined();
+});
+
+it('keeps a recovered leader while a rollout still checks the replica that was left out', async () => {
+  expect((await recoveryDuringRollout()).violation).toBeUndefined();
 });

@@ -29,8 +29,12 @@ const FAULTS = {
 const NOTICED_SECONDS = 200;
 
 /** Plays one seed: a group with a leader goes through operations and faults, and an operator ends each incident. */
-export const runStory = async (seed: number, theme: Theme = 'machines'): Promise<Outcome> => {
-  const story = { seed, skewMs: 0, lagMs: 0, models: true, steps: [] };
+export const runStory = async (
+  seed: number,
+  theme: Theme = 'machines',
+  cloudSeed = seed,
+): Promise<Outcome> => {
+  const story = { seed: cloudSeed, skewMs: 0, lagMs: 0, models: true, steps: [] };
   const world = await startSimulatedWorld(story, { judgesOutcomes: false });
   const it = leaderUnderTest(world, seed, theme);
   const outcome = () => ({ terminations: it.checks.terminations, lines: world.lines });
@@ -45,6 +49,12 @@ export const runStory = async (seed: number, theme: Theme = 'machines'): Promise
   } finally {
     await world.stop();
   }
+};
+
+/** A recovery leaves out a replica that a rollout still checks. That depends on the order of instance IDs, so several clouds are tried. */
+export const recoveryDuringRollout = async (cloudSeed = 1): Promise<Outcome> => {
+  const outcome = await runStory(43_035_013, 'machines', cloudSeed);
+  return outcome.violation || cloudSeed === 8 ? outcome : recoveryDuringRollout(cloudSeed + 1);
 };
 
 const episode = async (it: UnderTest): Promise<void> => {
