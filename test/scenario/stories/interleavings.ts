@@ -96,7 +96,7 @@ export const interleavings = () =>
     });
 
     scenario('it runs a pass when a grace period ends, although nothing has changed', async (world) => {
-      world.faults.add({ kind: 'checks-never-pass', status: 'initializing', times: 1 });
+      world.faults.add({ kind: 'checks-never-pass', status: 'insufficient-data', times: 1 });
       await world.commit(cattle('web', 2, { properties: { Repair: { Grace: '5m' } } }));
       const at = world.now();
       await world.until(
