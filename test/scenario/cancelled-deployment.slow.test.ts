@@ -137,7 +137,7 @@ describe('a cancelled Create', () => {
     async (world) => {
       const web = stackResource(world, 'Shop/Web', WEB, WAIT);
       await web('Create', { cancelled: 'in its wait' });
-      await world.advance(3_600);
+      await world.advance(3_660);
       expect(await web('Delete', { ...BACK, isUndated: true })).toMatchObject({ Status: 'SUCCESS' });
       expect(await imagesLater(world)).toEqual(['ami-0abc']);
       expect(JSON.stringify((await world.view('web')).State)).toContain('left running');
