@@ -345,7 +345,9 @@ const checkLaunches = (
   // A place may be refilled beside a spare, but a failed member gets no stand-in beside one.
   const standIns = live.filter(({ id }) => truth.exceptions.isStandIn(id, group.id)).length;
   const isForPlaces = added.every((it) => !('standIn' in it));
-  const spares = isForPlaces ? Math.max(0, standIns - failing.size) : 0;
+  // A failed member that is being terminated has left its place, so its stand-in is a spare too.
+  const ending = orders.filter((it) => terminatesInstance(it) && failing.has(it.instance)).length;
+  const spares = isForPlaces ? Math.max(0, standIns - (failing.size - ending)) : 0;
   // Warm members do not count towards the size.
   if (added.some(({ warm }) => !warm))
     check(
