@@ -26,6 +26,7 @@ export class Witness {
   readonly #ended = new Set<string>();
   /** The releases that have filled the group and that no rollback has withdrawn, oldest first. */
   #worked: Release[] = [];
+  readonly #everWorked = new Set<Release>();
   /** The release that the group has to end with. */
   wanted: Release;
   size: number;
@@ -81,6 +82,8 @@ export class Witness {
     this.#worked = this.#worked.filter(
       (it) => it.version !== version || (version === target.version && it.image !== image),
     );
+    // A user or a stack that names a withdrawn release reinstates it.
+    if (this.#everWorked.has(target) && !this.hasWorked(target)) this.#worked.push(target);
     this.wanted = target;
     this.rollback = { failing };
   }
@@ -92,5 +95,6 @@ export class Witness {
       this.fail('target', `the group runs ${members.map(releaseOf).join(', ')}, not ${nameOf(this.wanted)}`);
     if (members.length < this.size) this.fail('max', `${members.length} of ${this.size} members are left`);
     this.#worked.push(this.wanted);
+    this.#everWorked.add(this.wanted);
   }
 }
