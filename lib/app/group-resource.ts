@@ -20,7 +20,7 @@ export interface GroupRequest {
   readonly physicalId?: string | undefined;
   /** All properties of the resource in the request, and before an Update. CloudFormation sends an Update only if they differ. */
   readonly resource?: { readonly now: Json; readonly before: Json | undefined };
-  /** What the resource declared before an Update. */
+  /** The resource's declaration before an Update. */
   readonly previous?: Pick<GroupRequest, 'groupId' | 'properties' | 'onDelete'> | undefined;
 }
 

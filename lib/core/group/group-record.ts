@@ -44,7 +44,7 @@ export interface CommittedRevision extends Admission {
   readonly by?: Actor;
   /** A rollback has left this revision's config, so no later rollback returns to it by default. */
   readonly left?: true;
-  /** The same for a rollback that has kept the config, and has left this revision's images. */
+  /** A rollback has kept the config and left this revision's images, so no later rollback returns to them by default. */
   readonly imagesLeft?: true;
   /** The restart found other images; absent before 0.8.0. */
   readonly newImages?: true;

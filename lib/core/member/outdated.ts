@@ -3,7 +3,7 @@ import { BEFORE_RESTART } from '../order.js';
 import type { InstanceRecord } from './instance.js';
 import { bootingSince } from './standing.js';
 
-/** What the members run that a rollback keeps. */
+/** The config and images of the members that a rollback keeps. */
 export interface RolledBackTo {
   /** The rollback's revision. The next roll ends the exemption. */
   readonly revision: number;

@@ -3,7 +3,7 @@ import { Dependable, type IDependable } from 'constructs';
 import { NodeRole } from '../node-role.js';
 import { containersOf, TemplateGraph } from './template-graph.js';
 
-/** What instances need when they boot, besides the roles that the group's properties name. */
+/** The resources that instances need at boot, besides the roles that the group's properties name. */
 export interface Prerequisites {
   /** The role of instances whose properties name none. */
   readonly defaultRole?: NodeRole;
