@@ -148,8 +148,7 @@ const refreshLines = ({ Refresh }: GroupView): readonly string[] => {
   ];
 };
 
-/** Names the rollback target, if that is not the current revision. */
-/** `Steady` keeps its number when a later revision has the same spec, as after a restart. */
+/** Names an earlier steady revision. `Steady` keeps its number when a later revision has the same spec, as after a restart. */
 const steadyText = ({ Steady, Revision, Converged, Declared, Instances }: GroupView): string => {
   const hasConverged =
     Converged && Declared > 0 && Instances.every((it) => it.UpToDate || ENDING.has(it.State));
