@@ -35,6 +35,11 @@ const FLAVORS = flavorRegistry([
   }),
 ]);
 
+/** Prints the goroutines that wait for a lock. The engine writes its stacks to a file on SIGUSR1. */
+const ENGINE_LOCKS = `kill -USR1 "$(cat /run/docker.pid)"
+until [ -s /run/docker/goroutine-stacks-*.log ]; do sleep 0.2; done
+awk -v RS= '/SemacquireMutex|SemacquireRWMutex/' /run/docker/goroutine-stacks-*.log`;
+
 describeOnNodes('a swarm on real nodes', () => {
   let world: RealWorld;
   const times: string[] = [];
@@ -148,9 +153,15 @@ describeOnNodes('a swarm on real nodes', () => {
 
   it('keeps its overlay networks outside the VPC, also after a recovery', async () => {
     const leader = await leaderOf(world);
-    await world.exec(leader, 'docker network create -d overlay shop');
+    const run = async (command: string) => {
+      const { exitCode, stdout, stderr, timedOut } = await world.exec(leader, command);
+      if (timedOut) throw new Error(`${command} hangs:\n${(await world.exec(leader, ENGINE_LOCKS)).stdout}`);
+      expect(exitCode, stderr).toBe(0);
+      return stdout;
+    };
+    await run('docker network create -d overlay shop');
     const inspect = "docker network inspect -f '{{range .IPAM.Config}}{{.Subnet}}{{end}}' ingress shop";
-    const subnets = async () => (await world.exec(leader, inspect)).stdout.trim().split('\n');
+    const subnets = async () => (await run(inspect)).trim().split('\n');
     await world.until('both networks have a subnet', async () => (await subnets()).length === 2, 30);
     expect(await subnets()).toEqual(['10.255.0.0/24', '10.255.1.0/24']);
   });
