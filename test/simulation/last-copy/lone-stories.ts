@@ -59,7 +59,8 @@ export const LONE_STORIES = Object.entries(SOFTWARE).flatMap(([software, { mount
       .filter(([name]) => name !== 'due-for-an-address' || !(subject.hasSize || software === 'leader'))
       .map(([name, cause]) => {
         const play = (it: UnderTest) => replaceOnly(it, subject, () => cause(it, mount));
-        return [`${software}/1/${subject.hasSize ? 'size' : 'root'}/${name}`, { subject, play }] as const;
+        const story = { subject, play, needsEvent: name === 'due-for-a-rebalance' };
+        return [`${software}/1/${subject.hasSize ? 'size' : 'root'}/${name}`, story] as const;
       }),
   );
 });

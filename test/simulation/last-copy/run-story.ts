@@ -1,3 +1,4 @@
+import type { FaultRule } from '../../../lib/local/faults/fault-rule.js';
 import { unvaried, variedIncident } from '../generators/variation.js';
 import { startSimulatedWorld } from '../runner/world.js';
 import { followStatus } from './operator.js';
@@ -10,10 +11,14 @@ interface Outcome {
   readonly lines: readonly string[];
 }
 
+const lateInsteadOfLost = (fault: FaultRule): FaultRule =>
+  fault.kind === 'events' && fault.how === 'never' ? { ...fault, how: 'late' } : fault;
+
 export const runStory = async (name: string, variation = unvaried(1)): Promise<Outcome> => {
-  const { seed, delayMs, faults } = variation;
+  const { seed, delayMs } = variation;
   const story = STORIES.get(name);
   if (story === undefined) throw new Error(`no story "${name}"`);
+  const faults = story.needsEvent ? variation.faults.map(lateInsteadOfLost) : variation.faults;
   const world = await startSimulatedWorld(
     { seed, skewMs: 0, lagMs: 0, models: true, steps: [] },
     { judgesOutcomes: false },
@@ -23,7 +28,7 @@ export const runStory = async (name: string, variation = unvaried(1)): Promise<O
     await it.commit();
     if (!(await it.wait(15, it.isComplete))) throw new Error(`${name}: the cluster does not start`);
     await it.wait(2 + delayMs / 60_000);
-    world.note(`> ${name}: ${JSON.stringify(variation)}`);
+    world.note(`> ${name}: ${JSON.stringify({ ...variation, faults })}`);
     for (const fault of faults) world.faults.add(fault);
     await story.play(it, story.subject);
     await followStatus(it);

@@ -6,6 +6,8 @@ import { Violation } from './witness.js';
 
 interface Incident {
   readonly appliesTo?: (subject: Subject) => boolean;
+  /** Only an event reports the incident, and no read shows it. */
+  readonly needsEvent?: boolean;
   /** Begins with a healthy cluster. The operator follows `status` afterwards. */
   readonly play: (it: UnderTest, subject: Subject) => Promise<void>;
 }
