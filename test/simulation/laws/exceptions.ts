@@ -9,9 +9,14 @@ import type { Plan } from '../../../lib/core/plan.js';
 import { isRolling } from '../../../lib/core/rollout.js';
 import { hasLoadChanged } from '../../../lib/core/scaling/load-changed.js';
 
+const hasChangedFallback = (before: GroupRecord, { steady, revision }: GroupRecord): boolean =>
+  steady?.number !== before.steady?.number && steady?.number !== revision;
+
 /** FIXED POINT and TIMER are about a pass that has done all that it wanted, and has left the group to its timer. */
 export const isAtRest = ({ plan, now, group }: Planned, stored: GroupRecord): boolean =>
   plan.lookAgainAt > now &&
+  // A pass that changes the fallback after its plan brings the timer forward, and the next pass is judged.
+  !(hasChangedFallback(group, stored) && stored.lookAgainAt < plan.lookAgainAt) &&
   // A throttled pass, or one without a turn to launch, delays its timer on purpose.
   stored.throttles === 0 &&
   // A command has come in since the plan, and its pass follows.

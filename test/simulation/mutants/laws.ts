@@ -2,6 +2,14 @@ import type { Mutant } from './index.js';
 
 export const LAW_MUTANTS: readonly Mutant[] = [
   {
+    name: 'change the fallback without a wake',
+    file: 'lib/app/pass/finish.ts',
+    find: 'steady === undefined ? plan.lookAgainAt : now',
+    replace: 'plan.lookAgainAt',
+    rule: 'fixpoint',
+    story: 'regressions/fallback-changes-after-the-plan',
+  },
+  {
     name: 'decide a scale-in by the stored breaker and rollout',
     file: 'lib/core/plan/plan-group.ts',
     find: 'const held = scaleInHeld(first.situation.group);',
