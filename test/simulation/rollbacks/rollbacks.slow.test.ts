@@ -8,3 +8,15 @@ it.each(Object.entries(STORIES))(
   async (_, story) => expect((await runStory(story, 0)).violations).toEqual([]),
   LIMIT_MS,
 );
+
+it(
+  "terminates the instance of an order that waited for a pet's address when the rollback began",
+  async () => {
+    // The seed decides the length of the wait.
+    const steps = ['release', 'settle', 'release', 'wait', 'revert'] as const;
+    const { violations, lines } = await runStory({ by: 'stack', pets: true, pinned: true, steps }, 97004977);
+    expect(violations).toEqual([]);
+    expect(lines.join('\n')).toMatch(/rollback to revision 2.*\n.*1 ordered for/);
+  },
+  LIMIT_MS,
+);

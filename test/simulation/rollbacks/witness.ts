@@ -19,6 +19,12 @@ const releaseOf = ({ tags, imageId }: Instance): string =>
 export const runs = (instance: Instance, release: Release): boolean =>
   releaseOf(instance) === nameOf(release);
 
+/**
+ * An order that predates a rollback is settled as it was stored, since an earlier call may still succeed
+ * (docs/internals/protocol/orders.md#one-pass). Its instance has to be terminated within this time, before it can serve.
+ */
+const SETTLED_ORDER_MS = 15_000;
+
 /** Holds a rollback's promises. It reads the cloud and is told the user's commands, but never reads the control plane's records. */
 export class Witness {
   readonly violations: Finding[] = [];
@@ -27,6 +33,10 @@ export class Witness {
   /** The releases that have filled the group and that no rollback has withdrawn, oldest first. */
   #worked: Release[] = [];
   readonly #everWorked = new Set<Release>();
+  /** The client tokens that EC2 had received before the last rollback. */
+  #earlierTokens = new Set<unknown>();
+  /** The instances of another release that those tokens have launched since. */
+  readonly #late = new Set<string>();
   /** The release that the group has to end with. */
   wanted: Release;
   size: number;
@@ -39,10 +49,15 @@ export class Witness {
     this.size = size;
     world.books.onChange((booked, before) => {
       const entry = { ...booked, tags: booked.tagsAtLaunch };
+      const lifeMs = (entry.endedAt ?? world.now()) - entry.launchedAt;
+      if (this.#late.has(entry.id) && lifeMs > SETTLED_ORDER_MS)
+        this.fail('launches', `${entry.id} was ordered before the rollback, and ran for ${lifeMs} ms`);
       if (this.rollback === undefined) return;
       const { failing } = this.rollback;
       const isOfTarget = runs(entry, this.wanted);
-      if (before === undefined && !isOfTarget && !(failing && runs(entry, failing)))
+      const isUnwanted = before === undefined && !isOfTarget && !(failing && runs(entry, failing));
+      if (isUnwanted && this.#earlierTokens.has(entry.token)) this.#late.add(entry.id);
+      else if (isUnwanted)
         this.fail(
           'launches',
           `${entry.id} gets ${releaseOf(entry)}, and the target is ${nameOf(this.wanted)}`,
@@ -86,6 +101,7 @@ export class Witness {
     if (this.#everWorked.has(target) && !this.hasWorked(target)) this.#worked.push(target);
     this.wanted = target;
     this.rollback = { failing };
+    this.#earlierTokens = new Set(this.#world.seen.flatMap(({ input }) => Object(input).ClientToken ?? []));
   }
 
   /** The group has had time to converge. */
