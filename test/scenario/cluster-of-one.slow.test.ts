@@ -255,6 +255,19 @@ describe.each(['swarm', 'kubernetes'] as const)('groups of one that share a %s c
       expect(idsOf(world, ID).includes(old)).toBe(stays);
     });
 
+  story('replace a stopped member whose peers wait to roll', part(0, hooked), async (world, [old = '']) => {
+    await commit(world, part(1, { properties: {} }, 3));
+    await world.settle('second', 900);
+    await commit(world, part(0, { ...hooked, run: NEW }));
+    await world.advance(60);
+    world.software().kill(old);
+    await world.advance(60);
+    await commit(world, part(1, { properties: {}, run: NEW }, 3));
+    await world.advance(240);
+    expect(idsOf(world, ID)).not.toContain(old);
+    for (const id of [ID, 'second']) await world.settle(id, 1_800);
+  });
+
   story('replace three members in turn', part(0), async (world) => {
     // Each group has planned before the first order is stored.
     world.before(async ({ operation, input }) => {

@@ -54,17 +54,18 @@ export const partnerVoters = async (state: PassState): Promise<Observation['part
   return { voters: voters.size, ...(leaving && { leaving }) };
 };
 
-/** The cluster's other groups are converged with at least two members in all, which are a majority without this group's only one. */
+/** The cluster's other groups have no open order, and their healthy members are a majority without this group's only one. */
 export const hasHealthyPartners = async ({ runtime, group, identity }: PassState): Promise<boolean> => {
   if (identity === undefined) return false;
-  let healthy = 0;
+  let [healthy, voters] = [0, 1];
   for (const { id, status } of await runtime.store.list()) {
     if (id === group.id || status.identity?.path !== identity.path || status.identity.id !== identity.id)
       continue;
     // The list can be out of date.
     const partner = await runtime.store.read(id);
-    if (partner?.watch !== 'watched' || !partner.status.converged || partner.orders.length > 0) return false;
+    if (partner?.watch !== 'watched' || partner.status.quorumLost || partner.orders.length > 0) return false;
     healthy += partner.status.healthy;
+    voters += Math.max(partner.status.declared, partner.status.instances);
   }
-  return healthy >= 2;
+  return healthy > voters / 2;
 };
