@@ -248,6 +248,25 @@ describe('after a broken fix has interrupted a rollback', () => {
     AS_ON_AWS,
   );
 
+  for (const [fault, count, seconds] of [
+    ['lacks capacity', 1, 180],
+    ['is refused', 2, 480],
+    ['lacks capacity', 2, 1_080],
+  ] as const)
+    scenario(
+      `the withdrawn release stands in for ${count} of its 2 members if the target ${fault}`,
+      async (world) => {
+        await interrupt(world);
+        await world.advance(840);
+        faults[fault](world);
+        const before = running(world, NEW);
+        for (const id of before.slice(0, count)) world.others.impair(id);
+        await world.advance(seconds);
+        expect(running(world, NEW).filter((id) => !before.includes(id))).toHaveLength(count);
+      },
+      AS_ON_AWS,
+    );
+
   scenario(
     'the target fills the group after a shortage of both revisions',
     async (world) => {

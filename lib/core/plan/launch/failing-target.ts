@@ -1,9 +1,10 @@
 import type { Instant } from '../../base/ids.js';
 import { agreeAt } from '../../base/json-path.js';
 import type { GroupRecord } from '../../group/group-record.js';
+import { DIVERGED_AFTER_MS } from '../../group/group-status.js';
 import { type InstanceRecord, isPresent } from '../../member/instance.js';
 import type { Plan } from '../../plan.js';
-import { candidatesOf, requestOf } from '../../revision/candidate.js';
+import { candidatesOf, failureKey, requestOf } from '../../revision/candidate.js';
 import { limitOfConfig } from '../../revision/fallback-limit.js';
 import { isHeld } from '../../rollout.js';
 import type { Revision } from '../../spec/group-spec.js';
@@ -27,7 +28,7 @@ export const needsWithdrawn = (
   group: GroupRecord,
   { declared, target, withdrawn }: Readonly<Record<'declared' | 'target' | 'withdrawn', Revision>>,
   records: readonly InstanceRecord[],
-  { counts }: Pick<Plan, 'counts'>,
+  { counts, undone }: Pick<Plan, 'counts' | 'undone'>,
   now: Instant,
 ): boolean => {
   const present = records.filter(isPresent);
@@ -44,22 +45,33 @@ export const needsWithdrawn = (
   const holds = group.noRoom.map((hold) =>
     sharesCapacity && hold.configHash === target.spec.configHash ? { ...hold, configHash: undefined } : hold,
   );
-  const canLaunch = (revision: Revision) =>
+  const canLaunch = (revision: Revision, closed = holds) =>
     [revision.pools, ...empty.map((slot) => poolsForPet(slot, revision, group.volumes ?? []))].every(
-      (pools) => openPools(candidatesOf(revision, pools), holds, now, revision).length > 0,
+      (pools) => openPools(candidatesOf(revision, pools), closed, now, revision).length > 0,
     );
   const isAtLimit = (revision: Revision) =>
     membersOf(revision).length >=
     (limitOfConfig(group, revision.spec.configHash) ?? Number.POSITIVE_INFINITY);
   const left = membersOf(withdrawn).filter((it) => it.everHealthy);
   const isDown = left.length > 0 && left.every((it) => it.health === 'unhealthy');
-  if (isDown || isAtLimit(withdrawn) || !canLaunch(withdrawn)) return false;
+  if (isAtLimit(withdrawn) || !canLaunch(withdrawn)) return false;
+  // A stand-in has no empty place, and an open breaker frees none. Its failed boot may be a shared outage, so only launches count.
+  if (undone.some(({ work }) => work.kind === 'launch' && work.cause === 'missing')) {
+    const atLaunch = holds.filter(({ failure }) => failure?.stage !== 'boot');
+    const mayWait = isDown && left.every((it) => now < it.healthSince + DIVERGED_AFTER_MS);
+    if (areStandInsRefused(group, target) || !(mayWait || canLaunch(target, atLaunch))) return true;
+  }
+  if (isDown) return false;
   const isBlocked = !canLaunch(target) || (isHeld(group.rollout) && isAtLimit(target));
   if (isBlocked && counts.instances < counts.declared) return true;
   // One failure beside an instance that works may be chance.
   const works = membersOf(target).some((it) => it.health === 'healthy');
   return backoffOf(group, target).failures > (works ? 1 : 0);
 };
+
+/** A refused stand-in leaves a back-off, but no hold. */
+const areStandInsRefused = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
+  backoff?.of === failureKey(revision) && backoff.instance === undefined && backoff.failures > 1;
 
 /**
  * Whether the next empty place tries the target again: the group is full, a member shows that the target works, and it has failed only
