@@ -268,6 +268,20 @@ describe.each(['swarm', 'kubernetes'] as const)('groups of one that share a %s c
     for (const id of [ID, 'second']) await world.settle(id, 1_800);
   });
 
+  story('replace a stopped member while a peer drains', part(0, hooked), async (world, [old = '']) => {
+    const peers = { properties: { Hooks: hooked.properties.Hooks } };
+    await commit(world, part(1, peers, 3));
+    await world.settle('second', 900);
+    for (const spec of [part(0, { ...hooked, run: NEW }), part(1, { ...peers, run: NEW }, 3)]) {
+      await commit(world, spec);
+      await world.advance(30);
+    }
+    world.software().kill(old);
+    await world.advance(300);
+    expect(idsOf(world, ID)).not.toContain(old);
+    for (const id of [ID, 'second']) await world.settle(id, 1_800);
+  });
+
   story('replace three members in turn', part(0), async (world) => {
     // Each group has planned before the first order is stored.
     world.before(async ({ operation, input }) => {

@@ -54,7 +54,7 @@ export const partnerVoters = async (state: PassState): Promise<Observation['part
   return { voters: voters.size, ...(leaving && { leaving }) };
 };
 
-/** The cluster's other groups have no open order, and their healthy members are a majority without this group's only one. */
+/** The healthy members of the cluster's other groups are a majority without this group's only one. A leaving member does not count. */
 export const hasHealthyPartners = async ({ runtime, group, identity }: PassState): Promise<boolean> => {
   if (identity === undefined) return false;
   let [healthy, voters] = [0, 1];
@@ -63,9 +63,11 @@ export const hasHealthyPartners = async ({ runtime, group, identity }: PassState
       continue;
     // The list can be out of date.
     const partner = await runtime.store.read(id);
-    if (partner?.watch !== 'watched' || partner.status.quorumLost || partner.orders.length > 0) return false;
-    healthy += partner.status.healthy;
-    voters += Math.max(partner.status.declared, partner.status.instances);
+    if (partner?.watch !== 'watched' || partner.status.quorumLost) return false;
+    const ordered = terminatingInstances(partner.orders);
+    const staying = membersWithData(await runtime.store.instances(id)).filter((it) => !ordered.has(it.id));
+    healthy += Math.min(partner.status.healthy, staying.length);
+    voters += staying.length;
   }
   return healthy > voters / 2;
 };
