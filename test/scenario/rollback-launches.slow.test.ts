@@ -268,6 +268,35 @@ describe('after a broken fix has interrupted a rollback', () => {
     );
 
   scenario(
+    'the withdrawn release restores the service if all members and the probes of the target fail',
+    async (world) => {
+      await interrupt(world);
+      await world.advance(840);
+      breakImage(world, OLD);
+      for (const { id } of world.members(ID)) world.others.impair(id);
+      await world.advance(1_920);
+      expect(world.members(ID).filter(({ checks }) => checks.instance === 'ok')).toHaveLength(3);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
+    'the group grows from the target again after a shared outage',
+    async (world) => {
+      await interrupt(world);
+      await world.advance(840);
+      world.faults.add({ kind: 'checks-never-pass', status: 'impaired', forMs: 2_400_000 });
+      for (const { id } of world.members(ID)) world.others.impair(id);
+      await world.advance(2_400);
+      for (const { id } of world.members(ID)) world.others.heal(id);
+      await world.advance(1_500);
+      await scale(world, 8);
+      expect([running(world, OLD).length, running(world, NEW).length]).toEqual([6, 2]);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
     'the target fills the group after a shortage of both revisions',
     async (world) => {
       await deploy(world, release(OLD), cattle(ID, 2, { run: { ImageId: NEW, InstanceType: 't3.micro' } }));

@@ -3,6 +3,7 @@ import { agreeAt } from '../../base/json-path.js';
 import type { GroupRecord } from '../../group/group-record.js';
 import { DIVERGED_AFTER_MS } from '../../group/group-status.js';
 import { type InstanceRecord, isPresent } from '../../member/instance.js';
+import { isEarly } from '../../member/stand-in.js';
 import type { Plan } from '../../plan.js';
 import { candidatesOf, failureKey, requestOf } from '../../revision/candidate.js';
 import { limitOfConfig } from '../../revision/fallback-limit.js';
@@ -21,8 +22,8 @@ const CAPACITY_KEYS = [
 ];
 
 /**
- * Whether the target of an interrupted rollback cannot fill the group, and the withdrawn release may. A shortage or an outage that
- * affects both is no reason to return to that release.
+ * Whether the target of an interrupted rollback cannot fill the group, and the withdrawn release may. A shortage that affects both is
+ * no reason to return to that release, and an outage is none until two stand-ins have failed.
  */
 export const needsWithdrawn = (
   group: GroupRecord,
@@ -55,11 +56,11 @@ export const needsWithdrawn = (
   const left = membersOf(withdrawn).filter((it) => it.everHealthy);
   const isDown = left.length > 0 && left.every((it) => it.health === 'unhealthy');
   if (isAtLimit(withdrawn) || !canLaunch(withdrawn)) return false;
-  // A stand-in has no empty place, and an open breaker frees none. Its failed boot may be a shared outage, so only launches count.
+  // A stand-in has no empty place, and an open breaker frees none.
   if (undone.some(({ work }) => work.kind === 'launch' && work.cause === 'missing')) {
     const atLaunch = holds.filter(({ failure }) => failure?.stage !== 'boot');
     const mayWait = isDown && left.every((it) => now < it.healthSince + DIVERGED_AFTER_MS);
-    if (areStandInsRefused(group, target) || !(mayWait || canLaunch(target, atLaunch))) return true;
+    if (haveStandInsFailed(group, target) || !(mayWait || canLaunch(target, atLaunch))) return true;
   }
   if (isDown) return false;
   const isBlocked = !canLaunch(target) || (isHeld(group.rollout) && isAtLimit(target));
@@ -69,27 +70,30 @@ export const needsWithdrawn = (
   return backoffOf(group, target).failures > (works ? 1 : 0);
 };
 
-/** A refused stand-in leaves a back-off, but no hold. */
-const areStandInsRefused = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
-  backoff?.of === failureKey(revision) && backoff.instance === undefined && backoff.failures > 1;
+/** A stand-in that is refused or never healthy leaves a back-off, but no hold. */
+const haveStandInsFailed = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
+  backoff?.of === failureKey(revision) && backoff.failures > 1;
 
 /**
  * Whether the next empty place tries the target again: the group is full, a member shows that the target works, and it has failed only
- * at launch. Another try after a timeout would delay every repair. A cluster does not risk another failed successor.
+ * at launch or in an outage from which that member has recovered. Another try after any other timeout would delay every repair. A cluster
+ * does not risk another failed successor.
  */
 export const retriesTarget: typeof needsWithdrawn = (group, revisions, records, plan, now) => {
   const { declared, target } = revisions;
   const isFull = group.orders.length === 0 && plan.counts.healthy >= plan.counts.declared;
   const own = records.filter((it) => it.configHash === target.spec.configHash);
-  const works = own.some((it) => isPresent(it) && it.health === 'healthy');
-  if (declared.quorum !== undefined || !isFull || !works) return false;
+  const working = own.filter((it) => isPresent(it) && it.health === 'healthy');
+  if (declared.quorum !== undefined || !isFull || working.length === 0) return false;
   const failed = own.filter((it) => it.failureCounted && !it.everHealthy);
-  const failedAtLaunch =
+  const wasShared = (it: InstanceRecord) =>
+    isEarly(it) && working.some(({ healthSince }) => healthSince > it.launchedAt);
+  const mayBeOver =
     failed.length > 0
-      ? failed.every((it) => !isPresent(it) && !it.destroyedByUs)
+      ? failed.every((it) => (!isPresent(it) && !it.destroyedByUs) || wasShared(it))
       : group.noRoom.some(
           (hold) =>
             hold.failure?.stage !== 'boot' && candidatesOf(target).some((pool) => covers(hold, target, pool)),
         );
-  return failedAtLaunch && !needsWithdrawn(group, revisions, records, plan, now);
+  return mayBeOver && !needsWithdrawn(group, revisions, records, plan, now);
 };

@@ -103,7 +103,6 @@ const standInBackoffOf = ({ group, revision, fallback, members, now }: Boots): B
   return {
     ...failedAgain(start ?? NO_BACKOFF, now.instant, failureReason(first, source), source.spec.configHash),
     of: failureKey(source),
-    instance: first.member.id,
   };
 };
 
