@@ -3,7 +3,7 @@ import { type ClusterMember, runsOn } from '../../../core/cluster/cluster.js';
 import { losesData, membersWithData } from '../../../core/cluster/without-list.js';
 import type { Observation } from '../../../core/group/observation.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { isPresent } from '../../../core/member/instance.js';
+import { isPresent, wasHealthy } from '../../../core/member/instance.js';
 import { terminatingInstances } from '../../../core/order.js';
 import { neighboursOf } from '../../health/neighbours.js';
 import type { PassState } from '../pass-state.js';
@@ -65,9 +65,12 @@ export const hasHealthyPartners = async ({ runtime, group, identity }: PassState
     const partner = await runtime.store.read(id);
     if (partner?.watch !== 'watched' || partner.status.quorumLost) return false;
     const ordered = terminatingInstances(partner.orders);
-    const staying = membersWithData(await runtime.store.instances(id)).filter((it) => !ordered.has(it.id));
-    healthy += Math.min(partner.status.healthy, staying.length);
-    voters += staying.length;
+    const records = await runtime.store.instances(id);
+    const staying = membersWithData(records).filter((it) => !ordered.has(it.id));
+    // A member that was lost without a drain may stay in the member list until it is replaced.
+    const lost = records.filter((it) => wasHealthy(it) && !isPresent(it) && !it.destroyedByUs);
+    healthy += Math.min(partner.status.healthy, staying.filter((it) => it.health === 'healthy').length);
+    voters += Math.max(staying.length, Math.min(partner.status.declared, staying.length + lost.length));
   }
   return healthy > voters / 2;
 };
