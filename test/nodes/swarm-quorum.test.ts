@@ -35,11 +35,6 @@ const FLAVORS = flavorRegistry([
   }),
 ]);
 
-/** Prints the goroutines that wait for a lock. The engine writes its stacks to a file on SIGUSR1. */
-const ENGINE_LOCKS = `kill -USR1 "$(cat /run/docker.pid)"
-until [ -s /run/docker/goroutine-stacks-*.log ]; do sleep 0.2; done
-awk -v RS= '/SemacquireMutex|SemacquireRWMutex/' /run/docker/goroutine-stacks-*.log`;
-
 describeOnNodes('a swarm on real nodes', () => {
   let world: RealWorld;
   const times: string[] = [];
@@ -155,8 +150,7 @@ describeOnNodes('a swarm on real nodes', () => {
     const leader = await leaderOf(world);
     const run = async (command: string) => {
       const { exitCode, stdout, stderr, timedOut } = await world.exec(leader, command);
-      if (timedOut) throw new Error(`${command} hangs:\n${(await world.exec(leader, ENGINE_LOCKS)).stdout}`);
-      expect(exitCode, stderr).toBe(0);
+      expect({ exitCode, timedOut }, stderr).toEqual({ exitCode: 0, timedOut: false });
       return stdout;
     };
     await run('docker network create -d overlay shop');

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/lookup.sh speak.sh swarm.sh
+# needs: ../node/node.sh ../node/lookup.sh overlay.sh speak.sh swarm.sh
 # swarm-recover: makes this node the only manager, with the services, nodes and id that the swarm had. Refused while
 # the swarm has a leader and other managers.
 
@@ -23,6 +23,7 @@ else
   force_new_cluster || { say "cannot create a new swarm"; exit 1; }
   retry 60 engine node ls >/dev/null || exit 1
 fi
+repair_overlay || { say "cannot restart Docker"; exit 1; }
 put_parameter "$Path/managers/$Id" "$Address" && put_parameter "$Path/first" "$Id" String && put_parameter "$Path/cluster" "$(own_swarm)" String && share_tokens || exit 1
 list=$(nodes) || exit 1
 while read -r name _; do

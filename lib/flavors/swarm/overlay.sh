@@ -1,0 +1,29 @@
+# needs: ../node/node.sh swarm.sh
+# Repairs a manager's overlay networking after a recovery. Needs `Address`.
+
+# has_network_agent: the agent listens for gossip, and lists at least this node as a peer. A swarm may have no network `ingress`.
+has_network_agent() {
+  local peers
+  peers=$(engine network inspect --format '{{len .Peers}}' ingress 2>/dev/null)
+  [ $? != 124 ] && [ "$peers" != 0 ] && answers "$Address" 7946
+}
+
+restart_engine() {
+  local pid
+  if [ -d /run/systemd/system ]; then
+    systemctl restart docker
+  else
+    pid=$(cat /var/run/docker.pid) && kill "$pid" && retry 60 test ! -e "/proc/$pid/exe" || return
+    setsid dockerd >>/var/log/docker.log 2>&1 </dev/null &
+  fi
+}
+
+# repair_overlay: a forced new cluster closes the old network agent in the background. If that happens after the new node has started,
+# no agent runs until the engine restarts (moby, libnetwork/agent.go, agentClose). A restart stops the node's containers.
+repair_overlay() {
+  # The old agent keeps its port while it announces that it leaves.
+  sleep 7
+  ! retry 10 has_network_agent || return 0
+  say "restarts Docker, whose overlay networking has not returned"
+  restart_engine && retry 60 engine node ls >/dev/null
+}
