@@ -59,6 +59,7 @@ export const needsWithdrawn = (
   // A stand-in has no empty place, and an open breaker frees none.
   if (undone.some(({ work }) => work.kind === 'launch' && work.cause === 'missing')) {
     const atLaunch = holds.filter(({ failure }) => failure?.stage !== 'boot');
+    // No timer: this matters only while holds close the target's pools, and each of their retries is a pass.
     const mayWait = isDown && left.every((it) => now < it.healthSince + DIVERGED_AFTER_MS);
     if (haveStandInsFailed(group, target) || !(mayWait || canLaunch(target, atLaunch))) return true;
   }
