@@ -1,5 +1,6 @@
 import type { Instant } from '../../base/ids.js';
 import { agreeAt } from '../../base/json-path.js';
+import { reached, untimed } from '../../base/plan-clock.js';
 import type { GroupRecord } from '../../group/group-record.js';
 import { DIVERGED_AFTER_MS } from '../../group/group-status.js';
 import { type InstanceRecord, isPresent } from '../../member/instance.js';
@@ -60,7 +61,7 @@ export const needsWithdrawn = (
   if (undone.some(({ work }) => work.kind === 'launch' && work.cause === 'missing')) {
     const atLaunch = holds.filter(({ failure }) => failure?.stage !== 'boot');
     // No timer: this matters only while holds close the target's pools, and each of their retries is a pass.
-    const mayWait = isDown && left.every((it) => now < it.healthSince + DIVERGED_AFTER_MS);
+    const mayWait = isDown && left.every((it) => !reached(untimed(now), it.healthSince + DIVERGED_AFTER_MS));
     if (haveStandInsFailed(group, target) || !(mayWait || canLaunch(target, atLaunch))) return true;
   }
   if (isDown) return false;
