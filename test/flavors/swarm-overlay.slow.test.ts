@@ -7,6 +7,7 @@ const FUNCTIONS = shellFile(import.meta.url, '../../lib/flavors/swarm/overlay.sh
 it.each([
   ['keeps an engine whose agent runs', 'echo 1', true, 'done'],
   ['keeps an engine without an ingress network', 'return 1', true, 'done'],
+  ['keeps an engine that a restart would lock', 'echo SWMKEY-1', false, ''],
   ['restarts an engine without peers', 'echo 0', true, 'restarted done'],
   ['restarts an engine whose gossip port is closed', 'return 1', false, 'restarted done'],
   ['restarts an engine whose networks hang', 'return 124', true, 'restarted done'],

@@ -11,7 +11,7 @@ has_network_agent() {
 restart_engine() {
   local pid
   if [ -d /run/systemd/system ]; then
-    systemctl restart docker
+    timeout 60 systemctl restart docker
   else
     pid=$(cat /var/run/docker.pid) && kill "$pid" && retry 60 test ! -e "/proc/$pid/exe" || return
     setsid dockerd >>/var/log/docker.log 2>&1 </dev/null &
@@ -23,7 +23,9 @@ restart_engine() {
 repair_overlay() {
   # The old agent keeps its port while it announces that it leaves.
   sleep 7
-  ! retry 10 has_network_agent || return 0
-  say "restarts Docker, whose overlay networking has not returned"
+  ! retry 15 has_network_agent || return 0
+  # With autolock, a restart would lock the only manager.
+  [[ $(engine swarm unlock-key -q 2>/dev/null) != SWMKEY* ]] || return 1
+  say "warning: restarts Docker, whose overlay networking has not returned"
   restart_engine && retry 60 engine node ls >/dev/null
 }

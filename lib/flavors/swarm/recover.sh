@@ -23,7 +23,6 @@ else
   force_new_cluster || { say "cannot create a new swarm"; exit 1; }
   retry 60 engine node ls >/dev/null || exit 1
 fi
-repair_overlay || { say "cannot restart Docker"; exit 1; }
 put_parameter "$Path/managers/$Id" "$Address" && put_parameter "$Path/first" "$Id" String && put_parameter "$Path/cluster" "$(own_swarm)" String && share_tokens || exit 1
 list=$(nodes) || exit 1
 while read -r name _; do
@@ -33,3 +32,5 @@ while read -r name _; do
   for node in "${stale[@]}"; do remove "$node" </dev/null || exit 1; done
   forget "$instance" || exit 1
 done <<<"$(parameters_under "$Path/managers")"
+# This comes last and fails nothing, because a recovery cannot be repeated once the quorum is back.
+repair_overlay || say "warning: overlay networking is down on this node: restart Docker there, and unlock the swarm if it has autolock"
