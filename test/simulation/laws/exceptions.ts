@@ -8,6 +8,7 @@ import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import { isRolling } from '../../../lib/core/rollout.js';
 import { hasLoadChanged } from '../../../lib/core/scaling/load-changed.js';
+import { marked } from '../../support/planner/planner-orders.js';
 
 const hasChangedFallback = (before: GroupRecord, { steady, revision }: GroupRecord): boolean =>
   steady?.number !== before.steady?.number && steady?.number !== revision;
@@ -24,11 +25,9 @@ export const isAtRest = ({ plan, now, group }: Planned, stored: GroupRecord): bo
   stored.revision === group.revision &&
   stored.watch === group.watch;
 
-/** The members as the pass knew them. The table lacks their latest health reasons, and may have hooks that began without the lease. */
+/** The members as the pass left them. The table lacks their latest health reasons, and may have hooks that began without the lease. */
 export const membersAfter = ({ observed, plan }: Planned): readonly InstanceRecord[] =>
-  observed.members.map((member) =>
-    plan.failuresCounted.includes(member.id) ? { ...member, failureCounted: true } : member,
-  );
+  marked(observed.members, plan);
 
 /** A rollout's line has the total of the phase in which the plan began. Its state machine's next step updates it. */
 export const comparableLines = ({ reasons, reasonTags }: Plan): string =>
