@@ -281,6 +281,19 @@ describe('after a broken fix has interrupted a rollback', () => {
   );
 
   scenario(
+    'one failed probe does not bring the withdrawn release back',
+    async (world) => {
+      await interrupt(world);
+      await world.advance(840);
+      world.faults.add({ kind: 'checks-never-pass', status: 'impaired', forMs: 300_000 });
+      for (const { id } of world.members(ID)) world.others.impair(id);
+      await world.advance(3_000);
+      expect([running(world, OLD).length, running(world, NEW).length]).toEqual([3, 0]);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
     'the group grows from the target again after a shared outage',
     async (world) => {
       await interrupt(world);

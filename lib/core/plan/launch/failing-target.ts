@@ -72,7 +72,7 @@ export const needsWithdrawn = (
   return backoffOf(group, target).failures > (works ? 1 : 0);
 };
 
-/** A stand-in that is refused or never healthy leaves a back-off, but no hold. */
+/** A stand-in that is refused or never healthy leaves a back-off, but no hold. With one failure, a brief outage would undo the rollback. */
 const haveStandInsFailed = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
   backoff?.of === failureKey(revision) && backoff.failures > 1;
 
