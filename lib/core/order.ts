@@ -147,6 +147,8 @@ export interface DrainOrder {
     /** The step is not sent again before this time. */
     readonly retryAt?: Instant;
   };
+  /** Since when the termination waits for `AWAITS_PARTNERS`. */
+  readonly awaitsPartnersSince?: Instant;
   /** Since when a flavor plugin has not answered. */
   readonly silentSince?: Instant;
   readonly at: Instant;
@@ -158,6 +160,8 @@ export interface DrainOrder {
   /** The order's event has been written. */
   readonly told?: true;
 }
+
+export const AWAITS_PARTNERS = "a healthy majority in the cluster's other groups";
 
 /** An intent to terminate; kept until EC2 shows `shutting-down`, or a plugin's instance is gone. */
 export interface DestroyOrder {

@@ -282,6 +282,50 @@ describe.each(['swarm', 'kubernetes'] as const)('groups of one that share a %s c
     for (const id of [ID, 'second']) await world.settle(id, 1_800);
   });
 
+  /** The hook stops the member's software, and ends while a peer is stopped. */
+  const whileWaiting = (title: string, play: (world: World, old: string, peer: string) => Promise<void>) =>
+    story(title, part(0, hooked), async (world, [old = '']) => {
+      await commit(world, part(1, {}, 3));
+      await world.settle('second', 900);
+      await commit(world, part(0, { ...hooked, run: NEW }));
+      await world.advance(60);
+      const [peer = ''] = idsOf(world, 'second');
+      world.software().kill(old);
+      world.others.stop(peer);
+      await world.advance(240);
+      expect(idsOf(world, ID)).toEqual([old]);
+      await play(world, old, peer);
+    });
+
+  whileWaiting('replace a stopped member once its peers have recovered', async (world, old, peer) => {
+    await world.advance(1_800);
+    expect(await told(world, ID, 'instance.kept')).toEqual([expect.stringContaining('other groups')]);
+    expect((await holdfast(world, `group describe ${ID}`)).out).toMatch(
+      /being drained:[\s\S]*it\s+waits\s+for/,
+    );
+    expect(await status(world)).toMatch(/db: [a-z ]+\(blocked\)/);
+    world.others.start(peer);
+    for (const id of [ID, 'second']) await world.settle(id, 1_800);
+    expect(idsOf(world, ID)).not.toContain(old);
+  });
+
+  for (const [command, stays] of [
+    [`unwatch ${ID}`, true],
+    [`rollback ${ID} --yes`, true],
+    ['destroy second --yes', true],
+    [`destroy ${ID} --yes`, false],
+    [`destroy-instance ${ID} MEMBER --yes`, false],
+  ] as const)
+    whileWaiting(
+      `${stays ? 'keep' : 'terminate'} a waiting member after "group ${command}"`,
+      async (world, old) => {
+        const { exitCode, out } = await holdfast(world, `group ${command.replace('MEMBER', old)}`);
+        expect(exitCode, out).toBe(0);
+        await world.advance(600);
+        expect(idsOf(world, ID).includes(old)).toBe(stays);
+      },
+    );
+
   story('replace three members in turn', part(0), async (world) => {
     // Each group has planned before the first order is stored.
     world.before(async ({ operation, input }) => {

@@ -11,7 +11,7 @@ import { type InstanceRecord, isLive, providerOf } from '../../core/member/insta
 import { memberStatus } from '../../core/member/member-status.js';
 import { asideText, type SetAside } from '../../core/member/set-aside.js';
 import { standInRoles } from '../../core/member/stand-in-roles.js';
-import { type DestroyOrder, type Order, terminatesInstance } from '../../core/order.js';
+import { AWAITS_PARTNERS, type DestroyOrder, type Order, terminatesInstance } from '../../core/order.js';
 import { breakerLimit } from '../../core/plan/breaker.js';
 import { untriedImages } from '../../core/plan/launch/untried-images.js';
 import { refreshState } from '../../core/plan/refresh.js';
@@ -286,7 +286,7 @@ const instanceView = (record: GroupRecord, entry: Classified): InstanceView => {
     Bucket: bucket,
     Status: memberStatus(entry),
     Reason: leaving
-      ? `being ${leaving.kind === 'drain' ? 'drained' : 'destroyed'}: ${withoutCounts(leaving)}${whyUnstarted(leaving)}`
+      ? `being ${leaving.kind === 'drain' ? 'drained' : 'destroyed'}: ${withoutCounts(leaving)}${whyDelayed(leaving)}`
       : entry.standby?.retained && isLive(member.state)
         ? asideText(entry.standby)
         : reasonOf(member, proving),
@@ -303,8 +303,11 @@ const instanceView = (record: GroupRecord, entry: Classified): InstanceView => {
   };
 };
 
-const whyUnstarted = (order: Order): string =>
-  order.kind === 'drain' && order.unstarted !== undefined ? `; ${order.unstarted.reason}` : '';
+const whyDelayed = (order: Order): string => {
+  if (order.kind !== 'drain') return '';
+  if (order.awaitsPartnersSince !== undefined) return `; it waits for ${AWAITS_PARTNERS}`;
+  return order.unstarted === undefined ? '' : `; ${order.unstarted.reason}`;
+};
 
 /** The hook that delays the member's entry into service, or its termination. */
 const waitsFor = (

@@ -162,6 +162,8 @@ const pollVolumes = ({ now, revision, members, group }: Situation): void => {
 const pollOrders = ({ group, members, revision, now }: Situation, isFrozen: boolean): void => {
   for (const order of group.orders) {
     if (isFrozen || (order.kind === 'destroy' && order.blocked !== undefined)) now.poll(SLOW_LOOK_MS);
+    else if (order.kind === 'drain' && order.awaitsPartnersSince !== undefined)
+      now.poll(backedOffMs(order.awaitsPartnersSince, now));
     else if (order.kind === 'drain' && isWaiting(order.hook)) {
       const member = members.find((entry) => entry.member.id === order.instance)?.member;
       // Before an interruption, the flavor needs its time to drain.

@@ -2,6 +2,7 @@ import type { Instant } from '../base/ids.js';
 import { reached, untimed } from '../base/plan-clock.js';
 import { freezeInForce } from '../group/freeze.js';
 import { endHookEnd, isWaiting } from '../member/hooks.js';
+import { AWAITS_PARTNERS } from '../order.js';
 import { expectedBoot, secondsToCheck } from '../rollout/check-pace.js';
 import { isRolling, type Pace } from '../rollout.js';
 import { providerName } from '../spec/instance-plugin.js';
@@ -63,6 +64,7 @@ export const waitingOf = (
   }
   if (acting) return look(0, 'the next step');
   const drains = group.orders.filter((order) => order.kind === 'drain');
+  if (drains.some((it) => it.awaitsPartnersSince !== undefined)) return look(LOOK_MS, AWAITS_PARTNERS);
   if (drains.length > 0) {
     const ends = drains.flatMap(({ hook, instance }) =>
       isWaiting(hook)

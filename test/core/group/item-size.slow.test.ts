@@ -205,6 +205,7 @@ const lists = (claims: Claims, terminations: number) => {
           waits: true,
           callFailure: { why: text, since: at, mayHaveRun: true },
           silentSince: at,
+          awaitsPartnersSince: at,
           deadline: at,
           context: 'rolling_update',
         },

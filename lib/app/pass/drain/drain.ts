@@ -11,6 +11,7 @@ import { publishEvents } from '../../publish-events.js';
 import { markStandby } from '../aside/stand-by.js';
 import { readCommands } from '../follow-commands.js';
 import { hasTimeFor, type PassState, saveGroup } from '../pass-state.js';
+import { mayAwaitPartners, partnersEvents, partnersVerdict } from './await-partners.js';
 import { deregister, deregisterTargets } from './deregister.js';
 import { drainByPlugin } from './drain-by-plugin.js';
 import { withFirstAttempt, withLateStart } from './drain-clock.js';
@@ -83,11 +84,12 @@ const lookAtDrains = async (state: PassState): Promise<boolean> => {
       continue;
     }
     const check = state.revision.quorum?.leader ? withLeaderChecked : withPairChecked;
-    const looked = 'how' in stepped && !stepped.refused ? await check(state, stepped) : stepped;
-    if ('how' in looked) ends.push(await inDoubt(state, looked));
+    const checked = 'how' in stepped && !stepped.refused ? await check(state, stepped) : stepped;
+    const looked = 'how' in checked ? await inDoubt(state, checked) : checked;
+    if ('how' in looked) ends.push(looked);
     else if (looked !== stored[index]) {
       next.set(order.id, looked);
-      waited.push(...retryEvents(state, order, looked));
+      waited.push(...retryEvents(state, order, looked), ...partnersEvents(state, order, looked));
     }
   }
   const { rollout, staying } = judgeFailedDrains(
@@ -180,6 +182,9 @@ const advance = async (state: PassState, order: DrainOrder): Promise<DrainOrder 
 
 const lookAtStep = async (state: PassState, order: DrainOrder): Promise<DrainOrder | Ended> => {
   if (isWaiting(order.hook)) return order;
+  const verdict = order.awaitsPartnersSince === undefined ? 'proceed' : await partnersVerdict(state, order);
+  if (verdict === 'wait') return order;
+  if (verdict === 'withdraw') return { ...over(order, 'its drain was withdrawn'), refused: true };
   const { commandId } = order;
   if (commandId !== undefined) return withinDeadline(state, order, (it) => pollCommand(state, it, commandId));
   const task = isSkipped(state, order) ? undefined : drainTask(state, order);
@@ -328,10 +333,12 @@ const withPairChecked = async (state: PassState, end: Ended): Promise<DrainOrder
  * A failed drain says nothing about the quorum. If the member list is unreadable too, the removal cannot be checked, and the
  * member stays.
  */
-const inDoubt = async (state: PassState, end: Ended): Promise<Ended> => {
-  const { revision, cluster, group } = state;
+const inDoubt = async (state: PassState, end: Ended): Promise<DrainOrder | Ended> => {
+  const { revision, cluster, group, runtime } = state;
   if (await mayBeLastCopy(state, end.order))
-    return { ...end, how: `${end.how}; no member list shows another copy of its data`, refused: true };
+    return !end.failed && !end.refused && mayAwaitPartners(state, end.order)
+      ? { awaitsPartnersSince: runtime.clock.now(), ...end.order }
+      : { ...end, how: `${end.how}; no member list shows another copy of its data`, refused: true };
   if (end.isCallFailing && group.watch === 'destroying') return end;
   const blind = revision.quorum !== undefined && cluster !== undefined && cluster.kind !== 'read';
   return end.failed && blind ? { ...end, refused: true } : end;

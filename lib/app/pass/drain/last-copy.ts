@@ -11,22 +11,24 @@ import type { PassState } from '../pass-state.js';
  * member with data runs any more, the last other one has ended meanwhile, or the cluster has lost its ID.
  */
 export const mayBeLastCopy = async (state: PassState, order: DrainOrder): Promise<boolean> => {
-  const { instance, at, commandId, step, named } = order;
+  const { instance, commandId, step, named } = order;
   const { group, revision, records, identity } = state;
   if (revision.quorum === undefined || group.watch !== 'watched') return false;
   const members = membersWithData(records);
   const member = members.find(({ id }) => id === instance);
   if (member === undefined || !losesData(state, member) || mayGoWithoutList(state, member)) return false;
-  const hasLostPeer = records.some(
-    (it) => wasHealthy(it) && !isPresent(it) && !it.destroyedByUs && (it.goneAt ?? at) >= at,
-  );
   const needsCopy = !(named && revision.spec.updating.allowQuorumLoss);
   // After a drain command, the member may have left its cluster, and then gives no list.
   const isAlone =
-    hasLostPeer || (needsCopy && commandId === undefined && !step && (await lacksListedPeer(state, member)));
+    hasLostPeer(state, order) ||
+    (needsCopy && commandId === undefined && !step && (await lacksListedPeer(state, member)));
   if (members.length === 1 && isAlone && interruptionAt(member) === undefined) return true;
   return identity?.conflict !== undefined || !members.some((it) => it.state === 'running');
 };
+
+/** A member of this group has ended without a drain since the order was given. */
+export const hasLostPeer = ({ records }: PassState, { at }: DrainOrder): boolean =>
+  records.some((it) => wasHealthy(it) && !isPresent(it) && !it.destroyedByUs && (it.goneAt ?? at) >= at);
 
 /** The copies of other groups have no record in this one, so the member list shows their loss. A named member needs no copy. */
 const lacksListedPeer = async (state: PassState, member: InstanceRecord): Promise<boolean> => {
