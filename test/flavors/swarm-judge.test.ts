@@ -74,6 +74,12 @@ describe('the health check of swarm/manager', () => {
     },
   );
 
+  it('names the manager without overlay networking, and keeps it healthy', () => {
+    const answer = answers({ 'i-8': output(look(...OTHERS), 0, 'holdfast: no-overlay\n') });
+    expect(words(swarmManager, 'i-8', answer)).toMatch(/^healthy: .*overlay networking is down/);
+    expect(words(swarmManager, 'i-9', answer)).not.toContain('overlay');
+  });
+
   it('identifies the leader', () => {
     expect(report(swarmManager, 'i-8', oneAnswer(...OTHERS))?.leader).toBe(true);
     expect(report(swarmManager, 'i-9', oneAnswer(...OTHERS))?.leader).toBeUndefined();

@@ -124,7 +124,7 @@ export const recoverNow = async (
   const Reason = [
     what,
     ...stale,
-    ...(done ? [] : [MAY_EXPIRE]),
+    ...(done ? [] : [MAY_EXPIRE, `check the result with "holdfast flavor healthy ${ID}"`]),
     ...silent,
     ...(revision.volumes ? [SET_ASIDE] : []),
     ...warnings,

@@ -30,12 +30,16 @@ const rankOf = (node: SwarmNode): number => 2 * Number(decides(node)) + Number(n
 const nodesOf = (id: string, nodes: readonly SwarmNode[]): readonly SwarmNode[] =>
   nodes.filter(({ instance }) => instance === id).sort((one, other) => rankOf(other) - rankOf(one));
 
-/** A manager whose engine has exited, or whose join was refused, reports the engine's own reason. */
+const NO_OVERLAY = 'its overlay networking is down: restart Docker there';
+
+/** Adds a manager's own diagnosis. One without overlay networking stays healthy, because it votes and may have the only copy. */
 const explained = (report: HealthReport, id: InstanceId, answer: ProbeAnswer): HealthReport => {
-  const own = answer.kind === 'output' && report.health !== 'healthy' ? answer.byInstance.get(id) : undefined;
-  const [, why] =
-    /^holdfast: ((?:engine is down|cannot join through).{0,200})/m.exec(own?.stderr ?? '') ?? [];
-  return why === undefined ? report : { ...report, reason: `${report.reason}; ${why}` };
+  const notes = answer.kind === 'output' ? (answer.byInstance.get(id)?.stderr ?? '') : '';
+  const why =
+    report.health === 'healthy'
+      ? /^holdfast: no-overlay$/m.test(notes) && NO_OVERLAY
+      : /^holdfast: ((?:engine is down|cannot join through).{0,200})/m.exec(notes)?.[1];
+  return why ? { ...report, reason: `${report.reason}; ${why}` } : report;
 };
 
 /**

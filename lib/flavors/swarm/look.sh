@@ -3,7 +3,7 @@
 #   cluster <swarm id>
 #   node <node id> <instance id or -> <manager|worker> <ready|down|unknown|disconnected> <active|pause|drain> <leader|reachable|unreachable|->
 #   end <number of lines before>
-# The notes `unbound` and `claim <node id> <instance id>` go to standard error, which earlier releases ignore.
+# The notes `unbound`, `no-overlay` and `claim <node id> <instance id>` go to standard error, which earlier releases ignore.
 # CANNOT_SAY: this node is not a manager of the cluster, or a leader is being elected; `cluster none` when none is founded yet.
 # QUORUM_LOST: there is no leader, and most managers cannot be reached.
 
@@ -17,6 +17,8 @@ all=$(survey) || all=$(survey) || cannot_say "cannot read the list of nodes"
 list=$(grep '^node ' <<<"$all")
 ! grep -q '^bind ' <<<"$all" || say unbound
 grep -m 50 '^claim ' <<<"$all" | sed 's/^/holdfast: /' >&2
+# Every swarm node runs a network agent (moby, libnetwork/controller.go, clusterAgentInit), which listens on port 7946 (0x1F0A).
+grep -qs ':1F0A 0*:0000 0A ' /proc/net/tcp6 /proc/net/tcp || say no-overlay
 echo "cluster $Swarm"
 echo "$list"
 echo "end $(($(wc -l <<<"$list") + 1))"
