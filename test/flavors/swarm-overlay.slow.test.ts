@@ -7,14 +7,12 @@ const FUNCTIONS = shellFile(import.meta.url, '../../lib/flavors/swarm/overlay.sh
 it.each([
   ['keeps an engine whose agent runs', 'echo 1', true, 'done'],
   ['keeps an engine without an ingress network', 'return 1', true, 'done'],
-  ['keeps an engine that a restart would lock', 'echo 0', false, '', 'echo true'],
-  ['keeps an engine whose autolock is unknown', 'echo 0', false, '', 'return 1'],
   ['restarts an engine without peers', 'echo 0', true, 'restarted done'],
   ['restarts an engine whose gossip port is closed', 'return 1', false, 'restarted done'],
   ['restarts an engine whose networks hang', 'return 124', true, 'restarted done'],
-])('a recovery %s', (_, inspect, listens, expected, autolock = 'echo false') => {
+])('a recovery %s', (_, inspect, listens, expected) => {
   const input = `${FUNCTIONS}
-    engine() { case $1 in network) ${inspect} ;; info) ${autolock} ;; esac; }
+    engine() { case $1 in network) ${inspect} ;; esac; }
     answers() { ${listens}; }
     retry() { shift; "$@"; }
     restart_engine() { printf 'restarted '; }

@@ -24,8 +24,6 @@ repair_overlay() {
   # The old agent keeps its port while it announces that it leaves.
   sleep 7
   ! retry 15 has_network_agent || return 0
-  # With autolock, a restart would lock the only manager. An unknown setting counts as autolock.
-  [ "$(engine info --format '{{.Swarm.Cluster.Spec.EncryptionConfig.AutoLockManagers}}')" = false ] || return 1
   say "warning: restarts Docker, whose overlay networking has not returned"
   restart_engine && retry 60 engine node ls >/dev/null
 }

@@ -14,7 +14,14 @@ force_new_cluster() {
 
 { Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || cannot_say "the metadata service does not answer"
 Swarm=$(lookup "$Path/cluster") || cannot_say "cannot read the cluster's parameters"
-[ "$(Moment=30 own_swarm)" = "$Swarm" ] || cannot_say "belongs to another swarm"
+Root=$(Moment=30 engine info --format '{{.DockerRootDir}}') || cannot_say "its engine does not answer"
+[ "$(own_swarm)" = "$Swarm" ] || cannot_say "belongs to another swarm"
+# Docker stops the manager and starts it without the unlock key, so the survivor would drop out too (moby/moby#36852; daemon/cluster/swarm.go,
+# Init). Without a quorum, only the encrypted key shows that autolock is on.
+if grep -qE '^(-----BEGIN |Proc-Type: 4,)ENCRYPTED' "$Root/swarm/certificates/swarm-node.key"; then
+  say "Docker cannot recover a swarm with autolock: start and unlock a majority of its managers"
+  exit 1
+fi
 # An election takes less than these 30 seconds.
 if retry 30 engine node ls >/dev/null 2>&1; then
   [ "$(others)" = 0 ] || { say "the swarm has a leader: nothing to recover"; exit 1; }
@@ -33,4 +40,4 @@ while read -r name _; do
   forget "$instance" || exit 1
 done <<<"$(parameters_under "$Path/managers")"
 # This comes last and fails nothing, because a recovery cannot be repeated once the quorum is back.
-repair_overlay || say "warning: overlay networking is down on this node: restart Docker there, and unlock the swarm if it has autolock"
+repair_overlay || say "warning: overlay networking is down on this node: restart Docker there"
