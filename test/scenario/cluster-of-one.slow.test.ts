@@ -282,6 +282,22 @@ describe.each(['swarm', 'kubernetes'] as const)('groups of one that share a %s c
     for (const id of [ID, 'second']) await world.settle(id, 1_800);
   });
 
+  story(
+    'keep a stopped member whose peers are lost while EC2 cannot be read',
+    part(0, hooked),
+    async (world, [old = '']) => {
+      await commit(world, part(1, {}, 3));
+      await world.settle('second', 900);
+      await commit(world, part(0, { ...hooked, run: NEW }));
+      await world.advance(60);
+      world.software().kill(old);
+      world.faults.add({ kind: 'outage', service: 'EC2', forMs: 600_000 });
+      for (const id of idsOf(world, 'second')) world.others.terminate(id);
+      await world.advance(1_200);
+      expect(idsOf(world, ID)).toEqual([old]);
+    },
+  );
+
   /** The hook stops the member's software, and ends while a peer is stopped. */
   const whileWaiting = (title: string, play: (world: World, old: string, peer: string) => Promise<void>) =>
     story(title, part(0, hooked), async (world, [old = '']) => {

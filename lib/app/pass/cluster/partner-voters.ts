@@ -1,12 +1,16 @@
 import type { InstanceId } from '../../../core/base/ids.js';
 import { type ClusterMember, runsOn } from '../../../core/cluster/cluster.js';
 import { losesData, membersWithData } from '../../../core/cluster/without-list.js';
+import type { GroupRecord } from '../../../core/group/group-record.js';
 import type { Observation } from '../../../core/group/observation.js';
 import { interruptionAt } from '../../../core/member/hooks.js';
-import { isPresent, wasHealthy } from '../../../core/member/instance.js';
+import { type InstanceRecord, isPresent, wasHealthy } from '../../../core/member/instance.js';
 import { terminatingInstances } from '../../../core/order.js';
+import { askFlavor, asMemberOf } from '../../health/ask-flavor.js';
 import { neighboursOf } from '../../health/neighbours.js';
-import type { PassState } from '../pass-state.js';
+import { runtimeFor } from '../../instance-plugins/runtime-for.js';
+import { loadRevision } from '../../load-revision.js';
+import { hasTimeFor, type PassState } from '../pass-state.js';
 
 const outsideVoters = ({ cluster, records }: PassState): readonly ClusterMember[] =>
   cluster?.kind === 'read'
@@ -54,16 +58,23 @@ export const partnerVoters = async (state: PassState): Promise<Observation['part
   return { voters: voters.size, ...(leaving && { leaving }) };
 };
 
-/** The healthy members of the cluster's other groups are a majority without this group's only one. A leaving member does not count. */
-export const hasHealthyPartners = async ({ runtime, group, identity }: PassState): Promise<boolean> => {
-  if (identity === undefined) return false;
+type Partner = readonly [GroupRecord, readonly InstanceRecord[]];
+
+/** The cluster's other groups, if their stored health is a majority without this group's only member. A leaving member does not count. */
+export const partnersWithMajority = async ({
+  runtime,
+  group,
+  identity,
+}: PassState): Promise<readonly Partner[]> => {
+  if (identity === undefined) return [];
   let [healthy, voters] = [0, 1];
+  const partners: Partner[] = [];
   for (const { id, status } of await runtime.store.list()) {
     if (id === group.id || status.identity?.path !== identity.path || status.identity.id !== identity.id)
       continue;
     // The list can be out of date.
     const partner = await runtime.store.read(id);
-    if (partner?.watch !== 'watched' || partner.status.quorumLost) return false;
+    if (partner?.watch !== 'watched' || partner.status.quorumLost) return [];
     const ordered = terminatingInstances(partner.orders);
     const records = await runtime.store.instances(id);
     const staying = membersWithData(records).filter((it) => !ordered.has(it.id));
@@ -71,6 +82,26 @@ export const hasHealthyPartners = async ({ runtime, group, identity }: PassState
     const lost = records.filter((it) => wasHealthy(it) && !isPresent(it) && !it.destroyedByUs);
     healthy += Math.min(partner.status.healthy, staying.filter((it) => it.health === 'healthy').length);
     voters += Math.max(staying.length, Math.min(partner.status.declared, staying.length + lost.length));
+    if (partner.status.healthy > 0 && staying.length > 0) partners.push([partner, staying]);
   }
-  return healthy > voters / 2;
+  return healthy > voters / 2 ? partners : [];
+};
+
+export const hasHealthyPartners = async (state: PassState): Promise<boolean> => {
+  for (const partner of await partnersWithMajority(state)) if (await givesList(state, partner)) return true;
+  return false;
+};
+
+/** The time for a health check and the writes after it. */
+const CHECK_MS = 15_000;
+
+/** Stored health stops changing during an outage of EC2's API, so only a new member list proves that the data has another copy. */
+const givesList = async (state: PassState, [partner, records]: Partner): Promise<boolean> => {
+  const revision = await loadRevision(state.runtime, partner);
+  const runtime = runtimeFor(state.runtime, revision.spec);
+  const flavor = runtime.flavors.find(revision.spec.flavor.plugin);
+  if (flavor === undefined || !hasTimeFor(state, CHECK_MS)) return false;
+  const members = records.map(asMemberOf(revision));
+  const { cluster } = await askFlavor(runtime, flavor, revision, members, partner.status.current);
+  return cluster?.kind === 'read';
 };
