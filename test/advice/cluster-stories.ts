@@ -4,6 +4,7 @@ import type { ClusterCause } from '../../lib/core/problem/cause.js';
 import { deleteParameters } from '../support/cluster-parameters.js';
 import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
+import { holdfast } from './operator.js';
 import { type Ec2Story, fault, ID, onNodes, type Stories, start } from './story.js';
 
 const etcd = (more: Parameters<typeof pets>[2] = {}, addresses: readonly string[] = PET_ADDRESSES) =>
@@ -20,6 +21,13 @@ const managers = (size: number) =>
   cattle(ID, size, {
     plugin: 'kubernetes/manager',
     flavor: { Cluster: ID, Endpoint: 'kube.example.com:6443' },
+  });
+const IN_SWARM = { plugin: 'swarm/manager', flavor: { Cluster: ID } };
+const loneVoter = (more = {}) =>
+  pets(ID, ['10.0.1.20'], {
+    ...IN_SWARM,
+    properties: { Updating: { AllowQuorumLoss: true }, Hooks: { BeforeEnd: { Timeout: '3m' } } },
+    ...more,
   });
 const backedUp = etcd({ properties: { Backup: { Every: '10m', Bucket: 'backups' } } });
 const SIZE = 'Instance.Properties.Volumes.data.Ebs.VolumeSize';
@@ -194,6 +202,20 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
       return { edit: { 'Updating.MaxSurge': 1 } };
     },
     steps: ['edit Updating.MaxSurge'],
+  },
+  'peers-unhealthy': {
+    group: loneVoter(),
+    begin: async (world, [member]) => {
+      await start(world, cattle('peers', 3, IN_SWARM));
+      await world.commit(loneVoter({ run: { ImageId: 'ami-0def' } }), { Confirm: true });
+      await world.advance(60);
+      world.software().kill(member);
+      await holdfast(world, 'group unwatch peers');
+      await world.advance(240);
+      return { account: { instance: () => world.commit(cattle('peers', 3, IN_SWARM), { Confirm: true }) } };
+    },
+    shows: /last\s+copy/,
+    steps: ['account instance'],
   },
   'quorum-too-small': {
     group: etcd({}, PET_ADDRESSES.slice(0, 2)),

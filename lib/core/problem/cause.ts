@@ -81,6 +81,8 @@ export type ClusterCause =
   | 'second-cluster'
   | 'quorum-too-small'
   | 'last-copy'
+  /** A group's only voter gives no member list, and the cluster's other groups show no copy of its data. */
+  | 'peers-unhealthy'
   | 'member-not-removed'
   | 'zones-unbalanced'
   | 'zones-too-few'

@@ -2,6 +2,7 @@ import { conflictText } from '../../cluster/identity.js';
 import { majorityOf } from '../../cluster/quorum-rule.js';
 import { losesData, membersWithData } from '../../cluster/without-list.js';
 import { isOff } from '../../member/instance.js';
+import { AWAITS_PARTNERS } from '../../order.js';
 import type { Problem } from '../../problem/problem.js';
 import { type Situation, staying } from '../situation.js';
 
@@ -28,6 +29,18 @@ export const clusterStopped = (situation: Situation): Problem | undefined => {
     cause: { kind: 'cluster-stopped', instances: stopped.map(({ id }) => id).join(' ') },
   };
 };
+
+export const awaitingPartners = ({ group }: Situation): readonly Problem[] =>
+  group.orders.flatMap((order) =>
+    order.kind === 'drain' && order.awaitsPartnersSince !== undefined
+      ? {
+          name: 'action refused',
+          why: `${order.instance} gives no member list and may have the last copy of the data, so its termination waits for ${AWAITS_PARTNERS}`,
+          instance: order.instance,
+          cause: { kind: 'peers-unhealthy' },
+        }
+      : [],
+  );
 
 /** Nodes write the ID, and operators paste it into a shell. */
 const PLAIN_ID = /^\w[\w.:-]*$/;

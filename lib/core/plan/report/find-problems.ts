@@ -16,7 +16,7 @@ import { spotReclaimed } from '../spot/reclaimed-boots.js';
 import { startDenied } from '../warm/denied-start.js';
 import { allInOneZone } from '../zones/next-move.js';
 import { zoneProblem } from '../zones/zone-problem.js';
-import { clusterIdLost, clusterStopped } from './cluster-problems.js';
+import { awaitingPartners, clusterIdLost, clusterStopped } from './cluster-problems.js';
 import { redundancyLost, volumeSuspect } from './data-problems.js';
 import { diskProblems } from './disk-problems.js';
 import { flapping } from './flapping.js';
@@ -134,6 +134,7 @@ const instanceMissing: Finder = ({ members, now }) =>
 const FINDERS: readonly Finder[] = [
   clusterStopped,
   clusterIdLost,
+  awaitingPartners,
   noMajority,
   diskProblems,
   addressInUse,

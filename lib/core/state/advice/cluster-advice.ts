@@ -164,6 +164,13 @@ export const CLUSTER_ADVICE: Advice<ClusterCause> = {
     ),
   ],
   'last-copy': (it) => [keepData(it), rollBack(it)],
+  'peers-unhealthy': (it) => [
+    change(
+      'instance',
+      `start the software on ${it.instance} again, or make the cluster's other groups healthy and watched`,
+    ),
+    checkMembers(it),
+  ],
   'member-not-removed': (it) => [
     change('member-list', `remove ${it.resource} from the member list, on a healthy member`),
     checkMembers(it),
