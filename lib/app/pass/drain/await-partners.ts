@@ -17,7 +17,7 @@ export const mayAwaitPartners = (state: PassState, order: DrainOrder): boolean =
   return (
     order.hook !== undefined &&
     state.group.watch === 'watched' &&
-    // A failed read of the cluster's ID is a conflict too, and must not end the wait.
+    // A lost cluster ID is a problem of its own: it neither begins nor ends this wait.
     (state.identity?.conflict === undefined || order.awaitsPartnersSince !== undefined) &&
     only?.state === 'running' &&
     more.length === 0 &&
