@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import { holdfast } from '../advice/operator.js';
-import { onNodes } from '../advice/story.js';
+import { onNodes, refusing } from '../advice/story.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { clusterOf, idsOf, told, watchMajority } from '../support/scenario/scenario-clusters.js';
@@ -297,6 +297,32 @@ describe.each(['swarm', 'kubernetes'] as const)('groups of one that share a %s c
       expect(idsOf(world, ID)).toEqual([old]);
     },
   );
+
+  for (const [title, disturb] of Object.entries<(world: World) => unknown>({
+    'after an outage of Systems Manager': (world) =>
+      world.faults.add({ kind: 'outage', service: 'SSM', forMs: 300_000 }),
+    "after failed reads of the cluster's ID": (world) => {
+      const until = world.clock.now() + 300_000;
+      refusing(world, 'GetParametersByPath', 'AccessDeniedException', () => world.clock.now() < until);
+    },
+    'whose peers take 14 seconds to answer': (world) => {
+      const nodes = world.software();
+      world.cloud.ssm.useNodes({
+        managed: nodes.managed,
+        runOnNode: (...call) => world.clock.sleep(14_000).then(() => nodes.runOnNode(...call)),
+      });
+    },
+  }))
+    story(`replace a stopped member ${title}`, part(0, hooked), async (world, [old = '']) => {
+      await commit(world, part(1, {}, 3));
+      await world.settle('second', 900);
+      await commit(world, part(0, { ...hooked, run: NEW }));
+      await world.advance(60);
+      world.software().kill(old);
+      disturb(world);
+      await world.advance(900);
+      expect(idsOf(world, ID)).not.toContain(old);
+    });
 
   /** The hook stops the member's software, and ends while a peer is stopped. */
   const whileWaiting = (title: string, play: (world: World, old: string, peer: string) => Promise<void>) =>

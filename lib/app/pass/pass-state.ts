@@ -64,6 +64,8 @@ export interface PassState {
   notes?: NodeNotes | undefined;
   /** Certificate expiry dates from this pass's health checks, if it ran any. */
   certificates?: CertificateNews;
+  /** Another group of the cluster has given a member list in this pass. */
+  hasPartnerList?: boolean;
   /** Members that the cluster still lists although their instance is gone. */
   ghosts: readonly ClusterMember[];
   /** Recent capacity errors of all groups, as read when the pass began. */

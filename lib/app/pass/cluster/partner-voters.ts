@@ -7,10 +7,11 @@ import { interruptionAt } from '../../../core/member/hooks.js';
 import { type InstanceRecord, isPresent, wasHealthy } from '../../../core/member/instance.js';
 import { terminatingInstances } from '../../../core/order.js';
 import { askFlavor, asMemberOf } from '../../health/ask-flavor.js';
+import { OVERDUE_MS } from '../../health/late-answers.js';
 import { neighboursOf } from '../../health/neighbours.js';
 import { runtimeFor } from '../../instance-plugins/runtime-for.js';
 import { loadRevision } from '../../load-revision.js';
-import { hasTimeFor, type PassState } from '../pass-state.js';
+import type { PassState } from '../pass-state.js';
 
 const outsideVoters = ({ cluster, records }: PassState): readonly ClusterMember[] =>
   cluster?.kind === 'read'
@@ -88,20 +89,29 @@ export const partnersWithMajority = async ({
 };
 
 export const hasHealthyPartners = async (state: PassState): Promise<boolean> => {
-  for (const partner of await partnersWithMajority(state)) if (await givesList(state, partner)) return true;
-  return false;
+  const partners = await partnersWithMajority(state);
+  for (const partner of partners) state.hasPartnerList ||= await givesList(state, partner);
+  return partners.length > 0 && state.hasPartnerList === true;
 };
 
-/** The time for a health check and the writes after it. */
-const CHECK_MS = 15_000;
+/** The time that the pass needs after the health check. */
+const RESERVE_MS = 10_000;
 
 /** Stored health stops changing during an outage of EC2's API, so only a new member list proves that the data has another copy. */
 const givesList = async (state: PassState, [partner, records]: Partner): Promise<boolean> => {
   const revision = await loadRevision(state.runtime, partner);
   const runtime = runtimeFor(state.runtime, revision.spec);
   const flavor = runtime.flavors.find(revision.spec.flavor.plugin);
-  if (flavor === undefined || !hasTimeFor(state, CHECK_MS)) return false;
+  // A late answer would be a pass old, so this check waits for slow nodes.
+  const waitMs = Math.min(OVERDUE_MS, state.invocation.deadline - runtime.clock.now() - RESERVE_MS);
+  if (flavor === undefined || waitMs <= 0) return false;
   const members = records.map(asMemberOf(revision));
-  const { cluster } = await askFlavor(runtime, flavor, revision, members, partner.status.current);
+  const { cluster } = await askFlavor(
+    { ...runtime, waitMs },
+    flavor,
+    revision,
+    members,
+    partner.status.current,
+  );
   return cluster?.kind === 'read';
 };
