@@ -9,6 +9,12 @@ import type { InstanceParts, RealInstance } from '../../../lib/local/real/real-i
 import { mustRun, runProgram } from '../../../lib/local/real/run-program.js';
 import { AGENT_PORT, BOOTED, QEMU, ROOT_UUID, type VmImage } from './vm-image.js';
 
+/**
+ * The emulator's cache of translated code can grow to 1 GiB. With the guest's memory, that exceeds an instance's limit, and the kernel
+ * kills QEMU. `tb-size` limits the cache, in MiB (qemu-system(1), "-accel").
+ */
+const ACCELERATORS = { kvm: 'kvm', tcg: 'tcg,tb-size=512' } as const;
+
 /** An instance in QEMU, as Nitro shows it: NVMe disks with the volume's id as serial number, and a power button. */
 export const vmInstance = (image: VmImage, parts: InstanceParts): RealInstance => {
   const { host, id, disk, address } = parts;
@@ -43,7 +49,8 @@ export const vmInstance = (image: VmImage, parts: InstanceParts): RealInstance =
     }
     bootBegan = written().length;
     const options = [
-      ['-accel', image.accelerator, '-m', '512', '-nodefaults', '-display', 'none', '-no-reboot'],
+      ['-accel', ACCELERATORS[image.accelerator]],
+      ['-m', '512', '-nodefaults', '-display', 'none', '-no-reboot'],
       ['-kernel', image.kernel, '-initrd', image.initrd],
       ['-append', `root=UUID=${ROOT_UUID} rw console=ttyS0 net.ifnames=0 mitigations=off address=${address}`],
       [
