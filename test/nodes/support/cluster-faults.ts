@@ -172,7 +172,11 @@ export const clusterFaults = (subject: Subject, server: Server): void => {
         cluster.seen.push('this machine cannot grow a mounted file system, which needs CAP_SYS_RESOURCE');
         await problem('disk-not-grown');
       }
-      await cluster.on(id, `rm ${folder}/filler; systemctl reset-failed; systemctl start --no-block ${unit}`);
+      // Docker keeps running without its swarm if that fails to start (moby, daemon/cluster/cluster.go, `Start`), so `start` is not enough.
+      await cluster.on(
+        id,
+        `rm ${folder}/filler; systemctl reset-failed; systemctl restart --no-block ${unit}`,
+      );
     });
 
     fault('a read-only disk, which the server names', async () => {
