@@ -1,7 +1,8 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import { holdfast } from '../advice/operator.js';
-import { ID, start } from '../advice/story.js';
+import { ID, onNodes, start } from '../advice/story.js';
+import { scriptedNodes } from '../support/leader-group.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
@@ -151,6 +152,64 @@ describe('a cluster whose servers are all down', () => {
         world.software().reboot(id, 1_000);
       }
       await world.settle(ID);
+    },
+    OPTIONS,
+  );
+
+  const [swarm, kubernetes] = [
+    managers('swarm/manager'),
+    managers('kubernetes/manager', { Endpoint: 'kube.example.com:6443' }),
+  ];
+  for (const [spec, words] of [
+    [swarm, "cannot read the cluster's parameters"],
+    [kubernetes, 'its etcd does not answer'],
+  ] as const)
+    scenario(
+      `is not a fault of the check: ${words}`,
+      async (world) => {
+        await start(world, spec);
+        const end = onNodes(world, /look/, `holdfast: ${words}\n`, 66);
+        await staysQuiet(world, 10);
+        end();
+        await world.settle(ID);
+      },
+      OPTIONS,
+    );
+
+  scenario(
+    'is not a dead group of one while another is draining, and the two others have the quorum',
+    async (world) => {
+      const arn = world.cloud.elb.createTargetGroup({ name: ID, deregistrationDelaySeconds: 300 });
+      const part = { plugin: 'swarm/manager', flavor: { Cluster: ID }, instance: { TargetGroupARNs: [arn] } };
+      const properties = { Updating: { AllowQuorumLoss: true } };
+      const [dead] = await start(world, cattle(ID, 1, { ...part, properties }));
+      const [draining] = await start(world, cattle('second', 1, { ...part, properties }));
+      await start(world, cattle('third', 1, { ...part, properties }));
+      await world.api('Group.ReplaceInstances', { ID: 'second', Instances: [draining] });
+      await world.advance(20);
+      await world.api('Group.Freeze', { ID: 'second', Reason: 'work' });
+      world.software().kill(dead);
+      await staysQuiet(world, 10);
+    },
+    OPTIONS,
+  );
+
+  scenario(
+    'is not a refused drain while the load balancer fails all members',
+    async (world) => {
+      const arn = world.cloud.elb.createTargetGroup({ name: ID, deregistrationDelaySeconds: 0 });
+      const flavor = { ...COMMANDS, Leave: 'exit 65' };
+      const members = await start(world, KEPT.cluster({ flavor, instance: { TargetGroupARNs: [arn] } }));
+      world.cloud.ssm.useNodes(scriptedNodes(world.software()));
+      const end = world.before(({ operation }) => {
+        if (operation !== 'DescribeTargetHealth') return;
+        for (const { id } of world.cloud.elb.targets(arn)) world.cloud.elb.setTarget(arn, id, 'HTTP 500');
+      });
+      await world.api('Group.OverrideBreaker', { ID, For: '1h' });
+      await staysQuiet(world, 25);
+      expect((await world.events(ID)).map(({ event }) => event)).toContain('instance.kept');
+      expect(idsOf(world)).toEqual([...members].sort());
+      end();
     },
     OPTIONS,
   );

@@ -71,6 +71,9 @@ const well = ({ name, cordoned }: KubernetesNode, own: EtcdMember | undefined): 
 const isUnfounded = ({ exitCode, stdout }: NodeOutput): boolean =>
   exitCode === CANNOT_SAY && stdout.trim() === 'cluster none';
 
+/** `kubernetes-look` says the first before it asks the API server, and the second after that has listed the nodes. */
+const CHECK_FAULTS = ['the metadata service does not answer', 'its etcd does not answer'];
+
 /** Nodes, and members of etcd that have none. The control plane votes, through its etcd. */
 export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
   const look = lookOf(answer);
@@ -78,7 +81,12 @@ export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
     const lost = lossOf(answer);
     if (lost !== undefined) return { kind: 'lost', reason: lost };
     if (outputsOf(answer).some(isUnfounded)) return undefined;
-    return { kind: 'unreadable', reason: 'no control plane node reported the state of the cluster' };
+    const mayServe = outputsOf(answer).some(({ stderr }) => CHECK_FAULTS.includes(ownLastMessage(stderr)));
+    return {
+      kind: 'unreadable',
+      reason: 'no control plane node reported the state of the cluster',
+      ...(mayServe && { mayServe }),
+    };
   }
   const names = new Set(look.nodes.map(({ name }) => name));
   return {

@@ -18,7 +18,8 @@ export interface SwarmNode {
 /** The combined reports of a swarm's managers. */
 export type SwarmAnswer =
   | { readonly kind: 'list'; readonly nodes: readonly SwarmNode[]; readonly notes: string }
-  | { readonly kind: 'unfounded' | 'lost' | 'unreadable'; readonly reason: string };
+  | { readonly kind: 'unfounded' | 'lost'; readonly reason: string }
+  | { readonly kind: 'unreadable'; readonly reason: string; readonly mayServe?: true };
 
 const NODE =
   /^node ([0-9a-z]{25}) (\S+) (manager|worker) (ready|down|unknown|disconnected) (active|pause|drain) (leader|reachable|unreachable|-)$/;
@@ -64,6 +65,12 @@ const reached = (managers: readonly SwarmNode[]): number => managers.filter(isRe
 /** These match the output of `swarm-look`. */
 const ELECTS = 'elects a leader';
 const UNFOUNDED = 'cluster none';
+const ENGINE_DOWN = 'engine is down';
+const CHECK_FAULTS = ["cannot read the cluster's parameters", 'the metadata service does not answer'];
+
+/** The check has failed before it asked a running engine. */
+const hasSkippedEngine = ({ stderr }: NodeOutput): boolean =>
+  CHECK_FAULTS.includes(lastMessage(stderr)) && !stderr.includes(ENGINE_DOWN);
 
 /** Only a list that a majority backs is trusted, whichever manager returns it. */
 export const swarmAnswer = (answer: ProbeAnswer): SwarmAnswer => {
@@ -87,7 +94,7 @@ export const swarmAnswer = (answer: ProbeAnswer): SwarmAnswer => {
     return { kind: 'unfounded', reason: 'no swarm is founded yet' };
   const reason =
     minorities[0] ?? electing?.words ?? with66[0]?.words ?? said[0]?.words ?? 'no manager answered';
-  return { kind: 'unreadable', reason };
+  return { kind: 'unreadable', reason, ...(with66.some(hasSkippedEngine) && { mayServe: true }) };
 };
 
 const lastWords = ({ exitCode, stderr }: NodeOutput): string => {

@@ -81,8 +81,9 @@ export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
     case 'list':
       return listOf(said.nodes, said.notes);
     case 'lost':
+      return { kind: 'lost', reason: said.reason };
     case 'unreadable':
-      return { kind: said.kind, reason: said.reason };
+      return said;
     case 'unfounded':
       return undefined;
   }
