@@ -324,6 +324,24 @@ describe('a release that takes the quorum', () => {
     OPTIONS,
   );
 
+  scenario(
+    'says that the rollback waits if the servers of the flavor cluster may be running',
+    async (world) => {
+      await start(world, KEPT.cluster());
+      await release(world, KEPT.cluster({ run: NEW }), 3);
+      const waits = { does: expect.stringContaining('the rollback replaces no member') };
+      expect((await stepsOf(world)).slice(0, 2)).toMatchObject([
+        { command: `holdfast group rollback ${ID}` },
+        waits,
+      ]);
+      await holdfast(world, `group rollback ${ID} --yes`);
+      await world.advance(120);
+      expect((await stepsOf(world))[0]).toMatchObject(waits);
+      expect(await status(world)).not.toContain('terminate');
+    },
+    OPTIONS,
+  );
+
   for (const [name, before, after, cutsOff] of [
     ['the cluster has no volumes', etcd({ instance: {} }), etcd({ run: NEW, instance: {} }), false],
     ['the release has added the volume', etcd({ instance: {} }), etcd({ run: NEW }), false],
