@@ -210,6 +210,7 @@ describe('the breaker', () => {
     const overridden = plan({}, members, { breakerOverrideUntil: NOON + 1 });
     expect(destroyed(overridden)).toEqual(['i-u0', 'i-u1']);
     expect(overridden.breaker.openSince).toBe(NOON);
+    expect(overridden.reasons.join('\n')).toContain('breaker open, but overridden: 2 unhealthy');
     expect(plan({}, members, { breakerOverrideUntil: NOON }).actions).toMatchObject([
       { kind: 'launch', count: 1, standIn: 'probe' },
     ]);
