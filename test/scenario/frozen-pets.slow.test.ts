@@ -49,6 +49,27 @@ describe('a freeze of a pet behind a load balancer', () => {
     OPTIONS,
   );
 
+  scenario(
+    "terminates no draining pet while it attaches the volume of another pet's successor",
+    async (world) => {
+      const { ids, serving, holdfast } = await startPets(world, { balanced: true, names: ['a', 'b', 'c'] });
+      const first = ids();
+      const [draining = '', lost = ''] = first;
+      await holdfast(`group destroy-instance ${PETS} ${draining} --yes`);
+      await world.advance(200);
+      // The successor gets its volume after the deregistration delay has ended.
+      world.faults.add({ kind: 'slow-boot', ms: 150_000 });
+      world.others.terminate(lost);
+      await world.until('the successor', () => ids().some((id) => !first.includes(id)));
+      expect((await holdfast(FREEZE)).text).toContain(`${draining} of db is draining`);
+      await world.until('its service', () => serving().length === 2);
+      expect(ids()).toContain(draining);
+      await holdfast(`thaw ${PETS}`);
+      await world.until('the termination', () => !ids().includes(draining));
+    },
+    OPTIONS,
+  );
+
   for (const [command, thaw] of [
     [FREEZE, `thaw ${PETS}`],
     ['freeze --reason audit', 'thaw'],
