@@ -98,6 +98,32 @@ export const volumeReleases = () =>
       alone,
     );
 
+    for (const [name, Health] of [
+      ['logs', 'healthy'],
+      ['data', 'unhealthy'],
+    ] as const)
+      scenario(
+        `finds an outdated pet ${Health} once its ${name === 'logs' ? 'removed' : 'declared'} volume is forgotten`,
+        async (world) => {
+          const withVolumes = (...names: string[]) => {
+            const volumes = names.map((it) => [it, { Mount: `/${it}`, Ebs: { VolumeSize: 20 } }]);
+            const properties = { Updating: { Strategy: 'opportunistic' } };
+            return pets('db', [A], { instance: { Volumes: Object.fromEntries(volumes) }, properties });
+          };
+          await settled(world, withVolumes('data', 'logs'));
+          await world.commit(withVolumes('data'), { Confirm: true });
+          await world.advance(360);
+          const [pet] = world.members('db');
+          const { id, tags } = volumesNamed(world, name)[0] ?? expect.fail('there is no volume');
+          const { 'holdfast.volume': _, ...others } = tags;
+          world.others.tagVolume(id, others);
+          await world.api('Volume.Forget', { ID: 'db', Volume: id });
+          await world.advance(180);
+          expect((await world.view('db')).Instances).toMatchObject([{ ID: pet?.id, Health }]);
+        },
+        alone,
+      );
+
     scenario(
       'leaves the group at rest although a former volume is not attached',
       async (world) => {
