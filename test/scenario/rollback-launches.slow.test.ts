@@ -218,6 +218,24 @@ describe("a fix that interrupts a rollback's surge canary", () => {
     AS_ON_AWS,
   );
 
+  for (const [why, fault] of [
+    ['its image is deregistered', { kind: 'deleted', id: NEW }],
+    ['it lacks capacity', { kind: 'no-capacity', instanceType: 't3.small' }],
+  ] as const)
+    scenario(
+      `grows from the target if the withdrawn release cannot be launched, because ${why}`,
+      async (world) => {
+        await rollBack(world, undefined, { Updating: SURGE });
+        await world.advance(60);
+        await world.commit(FIX);
+        await world.advance(60);
+        world.faults.add(fault);
+        await scale(world, 6, 60);
+        expect(running(world, OLD).length).toBeGreaterThanOrEqual(2);
+      },
+      AS_ON_AWS,
+    );
+
   scenario(
     'grows from the target if a closed window holds the rollback',
     async (world) => {

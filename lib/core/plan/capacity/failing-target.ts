@@ -72,6 +72,17 @@ export const needsWithdrawn = (
   return backoffOf(group, target).failures > (works ? 1 : 0);
 };
 
+/** Whether holds close every pool of the withdrawn release, but not of the target. A user may have deregistered its image, for example. */
+export const launchesOnlyTarget = (
+  { noRoom }: Pick<GroupRecord, 'noRoom'>,
+  { target, withdrawn }: Readonly<Record<'target' | 'withdrawn', Revision>>,
+  now: Instant,
+): boolean => {
+  const canLaunch = (revision: Revision) =>
+    openPools(candidatesOf(revision), noRoom, now, revision).length > 0;
+  return !canLaunch(withdrawn) && canLaunch(target);
+};
+
 /** A stand-in that is refused or never healthy leaves a back-off, but no hold. With one failure, a brief outage would undo the rollback. */
 const haveStandInsFailed = ({ standInBackoff: backoff }: GroupRecord, revision: Revision): boolean =>
   backoff?.of === failureKey(revision) && backoff.failures > 1;
