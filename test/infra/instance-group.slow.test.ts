@@ -111,6 +111,19 @@ describe('an InstanceGroup', () => {
     expect(() => group('other', props)).toThrow('set securityGroup to that of the interfaces');
   });
 
+  it('keeps the properties of an app that has removed those keys with null, or sets no interfaces', () => {
+    const { stack, group } = shop();
+    const pet = (id: string, Properties: object) =>
+      group(id, { logicalIds: ['a'], properties: { Instance: { Properties } } });
+    const NetworkInterfaceIds = { a: 'eni-0123456789abcdef0' };
+    pet('nulls', { NetworkInterfaceIds, Subnets: null, RunInstancesInput: { SecurityGroupIds: null } });
+    pet('none', { NetworkInterfaceIds: null });
+    const { nulls, none } = specsOf(stack);
+    const keys = ['RunInstancesInput', 'Subnets', 'NetworkInterfaceIds'];
+    expect([nulls, none].map((it) => Object.keys(it.Instance.Properties))).toEqual([keys, keys]);
+    expect(inputOf(none)).toHaveProperty('SecurityGroupIds');
+  });
+
   it('merges properties over its defaults, and takes late tags and commands', () => {
     const { stack, vpc, group } = shop();
     const track = { Min: 1, Track: [{ CPU: 60 }] };
