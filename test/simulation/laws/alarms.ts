@@ -16,7 +16,7 @@ export const ENTRY_OF: Readonly<Record<string, Explains>> = {
   OldestDivergenceSeconds: needsPerson,
   BreakersOpen: named('breaker open', 'breaker overridden'),
   RolloutsStuck: named('rollout stuck', 'rollout failed', 'rollout stopped'),
-  QuorumsLost: named('quorum lost'),
+  QuorumsLost: named('quorum lost', 'cluster down'),
   // Health is not read either while the instances cannot be listed.
   HealthStale: named('health stale', 'not observed', 'plugin failing'),
   BackupsLate: named('backup late'),
