@@ -17,6 +17,7 @@ import { watchAlarms } from '../laws/alarms.js';
 import { pokeIdleGroups } from '../laws/poke.js';
 import { watchPasses } from '../laws/watch-passes.js';
 import { actingFeatures } from '../witnesses/acting-features.js';
+import { undeclaredIn } from '../witnesses/budget.js';
 import { witnessCalls } from '../witnesses/call-witness.js';
 import { type Checks, type Counts, countingChecks, noCounts } from '../witnesses/checks.js';
 import { DESCRIBE_MS } from '../witnesses/described.js';
@@ -166,6 +167,7 @@ export const startSimulatedWorld = async (
       planes.one.table.groups.get(group)?.reported?.some(({ instance }) => instance === id) === true,
     (id, group) =>
       Object.values(planes).some(({ table }) => table.instances.get(groupId(group))?.get(id)?.value.standIn),
+    undeclaredIn(() => Object.values(planes).map(({ table }) => table)),
   );
   const configHashOf = (group: string) => planes.one.table.groups.get(group)?.configHash;
   const software = softwareChecks({ story, models: machines, faults: scripted, configHashOf, exceptions });

@@ -22,6 +22,23 @@ export const propertiesOf = (
   { id, specHash }: Pick<GroupRecord, 'id' | 'specHash'>,
 ): Json => specs.get(`spec ${specHash} of group "${id}"`)?.value.properties ?? null;
 
+/** Tells whether a volume is on record under a name that its group does not declare. A forgotten volume keeps its last answer. */
+export const undeclaredIn = (tables: () => readonly MemoryTable[]): ((volume: string) => boolean) => {
+  const answers = new Map<string, boolean>();
+  return (volume) => {
+    for (const table of tables())
+      for (const group of table.groups.values()) {
+        const name = group.volumes?.find(({ id }) => id === volume)?.name;
+        if (name !== undefined)
+          answers.set(
+            volume,
+            Object(propertiesOf(table, group)).Instance?.Properties?.Volumes?.[name] === undefined,
+          );
+      }
+    return answers.get(volume) === true;
+  };
+};
+
 /** The images that the aliases of a group's document were resolved to. */
 export const pinnedImages = (
   { specs }: MemoryTable,

@@ -33,12 +33,16 @@ export class Exceptions {
   readonly isReported: (id: string, group: string) => boolean;
   /** Whether an instance is on record as a stand-in, until it takes over a place. It holds back no refill, and is no step of a scale-in. */
   readonly isStandIn: (id: string, group: string) => boolean;
+  /** Whether a volume's group no longer declares it. A member that has served stays in service without it, until it is declared again. */
+  readonly isUndeclared: (volume: string) => boolean;
 
   constructor(
     isOnRecord: Exceptions['isOnRecord'],
     isReported: Exceptions['isReported'],
     isStandIn: Exceptions['isStandIn'],
+    isUndeclared: Exceptions['isUndeclared'],
   ) {
+    this.isUndeclared = isUndeclared;
     this.isStandIn = isStandIn;
     this.isReported = isReported;
     this.isOnRecord = isOnRecord;
@@ -76,5 +80,6 @@ export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> =
   freed: ['An instance that has lost `infrakit.group` is not found when the group is watched again'],
   unheard: ["A member that stops or terminates is known at once, by EC2's event, if that arrives"],
   isReported: ['A member that a user reported is unhealthy for all rules alike'],
+  isUndeclared: ['A volume that is no longer declared may be detached from a member that has been healthy'],
   isOnRecord: ["A commit that watches it again adopts what EC2's reads show"],
 };

@@ -255,10 +255,12 @@ export class Truth {
     return disks;
   }
 
-  /** An instance that was launched for a volume is not in service without it. */
+  /** An instance that was launched for a volume is not in service without it, unless it has served and the volume is no longer declared. */
   #hasDisks(id: string): boolean {
     const { ec2 } = this.#cloud;
-    const wanted = this.disksOf(id);
+    const wanted = this.disksOf(id).filter(
+      (it) => !(this.exceptions.isUndeclared(it) && this.#servedAt.has(id)),
+    );
     if (wanted.length === 0) return true;
     const held = ec2.volumes().filter(({ attachment }) => attachment?.instance === id);
     return wanted.every((volume) =>
