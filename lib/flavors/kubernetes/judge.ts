@@ -71,7 +71,7 @@ const well = ({ name, cordoned }: KubernetesNode, own: EtcdMember | undefined): 
 const isUnfounded = ({ exitCode, stdout }: NodeOutput): boolean =>
   exitCode === CANNOT_SAY && stdout.trim() === 'cluster none';
 
-/** `kubernetes-look` says the first before it asks the API server, and the second after that has listed the nodes. */
+/** These errors of `kubernetes-look` show no outage: the API server was not asked yet, or has listed the nodes. */
 const CHECK_FAULTS = ['the metadata service does not answer', 'its etcd does not answer'];
 
 /** Nodes, and members of etcd that have none. The control plane votes, through its etcd. */
