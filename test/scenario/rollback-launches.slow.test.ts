@@ -237,6 +237,23 @@ describe("a fix that interrupts a rollback's surge canary", () => {
     );
 
   scenario(
+    "heals from the target if EC2 refuses the withdrawn release's probes",
+    async (world) => {
+      const sized = (image: string) => release(image, { Updating: SURGE }, 5);
+      await deploy(world, sized(OLD), sized(NEW));
+      await world.api('Group.Rollback', { ID });
+      await world.advance(60);
+      await world.commit(sized(BAD));
+      await world.advance(420);
+      world.faults.add({ kind: 'deleted', id: NEW });
+      // Two failures open the breaker, and are less than half of the members.
+      for (const id of running(world, NEW).slice(0, 2)) world.others.impair(id);
+      await world.until('five healthy members', () => healthy(world).length >= 5, 900);
+    },
+    AS_ON_AWS,
+  );
+
+  scenario(
     'grows from the target if a closed window holds the rollback',
     async (world) => {
       const Updating = { ...SURGE, MaintenanceWindows: [{ Cron: '0 0 * * *', Duration: '30m' }] };

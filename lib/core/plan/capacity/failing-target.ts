@@ -72,15 +72,15 @@ export const needsWithdrawn = (
   return backoffOf(group, target).failures > (works ? 1 : 0);
 };
 
-/** Whether holds close every pool of the withdrawn release, but not of the target. A user may have deregistered its image, for example. */
+/** Whether the target can be launched, but the withdrawn release cannot. A user may have deregistered its image, for example. */
 export const launchesOnlyTarget = (
-  { noRoom }: Pick<GroupRecord, 'noRoom'>,
+  group: GroupRecord,
   { target, withdrawn }: Readonly<Record<'target' | 'withdrawn', Revision>>,
   now: Instant,
 ): boolean => {
   const canLaunch = (revision: Revision) =>
-    openPools(candidatesOf(revision), noRoom, now, revision).length > 0;
-  return !canLaunch(withdrawn) && canLaunch(target);
+    openPools(candidatesOf(revision), group.noRoom, now, revision).length > 0;
+  return (!canLaunch(withdrawn) || haveStandInsFailed(group, withdrawn)) && canLaunch(target);
 };
 
 /** A stand-in that is refused or never healthy leaves a back-off, but no hold. With one failure, a brief outage would undo the rollback. */
