@@ -71,8 +71,17 @@ const well = ({ name, cordoned }: KubernetesNode, own: EtcdMember | undefined): 
 const isUnfounded = ({ exitCode, stdout }: NodeOutput): boolean =>
   exitCode === CANNOT_SAY && stdout.trim() === 'cluster none';
 
-/** These errors of `kubernetes-look` show no outage: the API server was not asked yet, or has listed the nodes. */
-const CHECK_FAULTS = ['the metadata service does not answer', 'its etcd does not answer'];
+/** These match the errors of `kubernetes-look` before it asks the API server, when that fails, and after it has listed the nodes. */
+const NOT_ASKED = 'the metadata service does not answer';
+const SERVER_DOWN = 'its API server does not answer';
+const HAS_LISTED = 'its etcd does not answer';
+
+/** An API server has answered, or one was not asked and those that are down are no majority. */
+const mayServe = (outputs: readonly NodeOutput[]): boolean => {
+  const errors = outputs.map(({ stderr }) => ownLastMessage(stderr));
+  const down = errors.filter((it) => it === SERVER_DOWN).length;
+  return errors.includes(HAS_LISTED) || (errors.includes(NOT_ASKED) && down * 2 <= errors.length);
+};
 
 /** Nodes, and members of etcd that have none. The control plane votes, through its etcd. */
 export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
@@ -81,11 +90,10 @@ export const viewOf = (answer: ProbeAnswer): ClusterView | undefined => {
     const lost = lossOf(answer);
     if (lost !== undefined) return { kind: 'lost', reason: lost };
     if (outputsOf(answer).some(isUnfounded)) return undefined;
-    const mayServe = outputsOf(answer).some(({ stderr }) => CHECK_FAULTS.includes(ownLastMessage(stderr)));
     return {
       kind: 'unreadable',
       reason: 'no control plane node reported the state of the cluster',
-      ...(mayServe && { mayServe }),
+      ...(mayServe(outputsOf(answer)) && { mayServe: true }),
     };
   }
   const names = new Set(look.nodes.map(({ name }) => name));

@@ -68,9 +68,14 @@ const UNFOUNDED = 'cluster none';
 const ENGINE_DOWN = 'engine is down';
 const CHECK_FAULTS = ["cannot read the cluster's parameters", 'the metadata service does not answer'];
 
-/** The check has failed before it asked a running engine. */
-const hasSkippedEngine = ({ stderr }: NodeOutput): boolean =>
-  CHECK_FAULTS.includes(lastMessage(stderr)) && !stderr.includes(ENGINE_DOWN);
+/** A check has failed before it asked a running engine, and the engines that are down are no majority. */
+const mayServe = (outputs: readonly NodeOutput[]): boolean => {
+  const running = outputs.filter(({ stderr }) => !stderr.includes(ENGINE_DOWN));
+  return (
+    running.length * 2 >= outputs.length &&
+    running.some(({ stderr }) => CHECK_FAULTS.includes(lastMessage(stderr)))
+  );
+};
 
 /** Only a list that a majority backs is trusted, whichever manager returns it. */
 export const swarmAnswer = (answer: ProbeAnswer): SwarmAnswer => {
@@ -94,7 +99,7 @@ export const swarmAnswer = (answer: ProbeAnswer): SwarmAnswer => {
     return { kind: 'unfounded', reason: 'no swarm is founded yet' };
   const reason =
     minorities[0] ?? electing?.words ?? with66[0]?.words ?? said[0]?.words ?? 'no manager answered';
-  return { kind: 'unreadable', reason, ...(with66.some(hasSkippedEngine) && { mayServe: true }) };
+  return { kind: 'unreadable', reason, ...(mayServe(said) && { mayServe: true }) };
 };
 
 const lastWords = ({ exitCode, stderr }: NodeOutput): string => {
