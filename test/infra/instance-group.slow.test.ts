@@ -1,4 +1,4 @@
-import { Annotations, Fn, Size, Stack, Tags } from 'aws-cdk-lib';
+import { Annotations, Fn, Lazy, Size, Stack, Tags } from 'aws-cdk-lib';
 import {
   InstanceType,
   MachineImage,
@@ -118,7 +118,16 @@ describe('an InstanceGroup', () => {
     const NetworkInterfaceIds = { a: 'eni-0123456789abcdef0' };
     pet('nulls', { NetworkInterfaceIds, Subnets: null, RunInstancesInput: { SecurityGroupIds: null } });
     pet('none', { NetworkInterfaceIds: null });
-    const { nulls, none } = specsOf(stack);
+    const nothing = Lazy.any({ produce: () => undefined });
+    pet('lazy', { NetworkInterfaceIds: nothing });
+    pet('late', {
+      NetworkInterfaceIds: { a: Fn.importValue('eni') },
+      Subnets: nothing,
+      RunInstancesInput: { SecurityGroupIds: null },
+    });
+    const { nulls, none, lazy, late } = specsOf(stack);
+    expect(Object.keys(lazy.Instance.Properties)).toEqual(['RunInstancesInput', 'Subnets']);
+    expect(Object.keys(late.Instance.Properties)).toEqual(['RunInstancesInput', 'NetworkInterfaceIds']);
     const keys = ['RunInstancesInput', 'Subnets', 'NetworkInterfaceIds'];
     expect([nulls, none].map((it) => Object.keys(it.Instance.Properties))).toEqual([keys, keys]);
     expect(inputOf(none)).toHaveProperty('SecurityGroupIds');
