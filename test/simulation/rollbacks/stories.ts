@@ -62,6 +62,16 @@ export const STORIES = {
     surges: true,
     steps: ['release', 'settle', 'rollback', 'broken release'],
   },
+  "a restart interrupts the surge canary of a stack's rollback": {
+    by: 'stack',
+    surges: true,
+    steps: ['release', 'settle', 'revert', 'settle', 'rollback', 'restart', 'rollback'],
+  },
+  "a broken fix interrupts the surge canary of a stack's rollback": {
+    by: 'stack',
+    surges: true,
+    steps: ['release', 'settle', 'revert', 'settle', 'rollback', 'broken release'],
+  },
   'a fix interrupts the rollback of a refresh': {
     by: 'file',
     steps: ['refresh', 'settle', 'rollback', 'broken release'],
