@@ -66,8 +66,10 @@ scenario(
     expect(await plan()).not.toContain('stays as it is');
     publishImage(world);
     await world.api('Group.Restart', { ID, Confirm: true });
+    const advice = /config of the instances stays as it is.*holdfast group rollback web 1/;
+    expect(await plan()).toMatch(advice);
     await world.settle(ID, 900);
-    expect(await plan()).toMatch(/config of the instances stays as it is.*holdfast group rollback web 1/);
+    expect(await plan()).toMatch(advice);
     expect(await plan({ Revision: 1 })).not.toContain('stays as it is');
   },
   ALONE,

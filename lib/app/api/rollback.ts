@@ -4,6 +4,7 @@ import type { GroupRecord } from '../../core/group/group-record.js';
 import { failedRevisions } from '../../core/revision/failed-revisions.js';
 import { isOfPredecessor } from '../../core/revision/history.js';
 import { hasOtherImages } from '../../core/revision/kept-members.js';
+import { originOf } from '../../core/revision/origin.js';
 import { revertTarget } from '../../core/revision/rollback-target.js';
 import type { Pins } from '../../core/spec/group-spec.js';
 import type { Committed, Params } from '../api-types.js';
@@ -106,7 +107,11 @@ const restore = async (
 
 /** A user who has restarted a bad release expects the rollback to undo that release too. */
 const sameConfigLine = (record: GroupRecord, restoresImages: boolean): string => {
-  const earlier = revertTarget(record)?.number;
+  // An unfinished restart or `Refresh` would make the revision before it the target, which has the current config.
+  const history = record.history.filter(
+    (it) => it.configHash !== record.configHash || !['restart', 'refresh'].includes(originOf(it)),
+  );
+  const earlier = revertTarget({ ...record, history })?.number;
   const way =
     earlier === undefined
       ? ''
