@@ -193,13 +193,13 @@ class User {
     await this.#changed(wanted, left);
   }
 
-  /** An ordinary release, so it resolves the alias again, and its `Max` applies. */
+  /** An ordinary release, so it resolves the alias again, and its `Max` applies. It counts as good only after it has converged itself. */
   async #revertPlainly(): Promise<void> {
     const { witness } = this;
     if (!this.#isSettled) await this.#settle();
     const { target, wanted } = witness;
     if (target === undefined || target.version === wanted.version || maxOf(target) < witness.size) return;
-    const release = this.#story.pinned ? target : { ...target, image: publishImage(this.#world) };
+    const release = { ...target, ...(!this.#story.pinned && { image: publishImage(this.#world) }) };
     witness.released(release);
     await this.#commit(release);
     this.#max = maxOf(release);
