@@ -208,13 +208,18 @@ export const clusterFaults = (subject: Subject, server: Server): void => {
     });
 
     fault('a partition during a roll', async () => {
+      const { cutOff, faults, reconnect, until } = cluster.world;
+      // With its volume, the successor could restore the quorum before a check sees it lost. Without volumes, it cannot join a minority.
+      const delay = faults.add({ kind: 'throttle', service: 'EC2', operation: 'AttachVolume' });
+      onTestFinished(() => void faults.remove(delay));
       const successor = await firstSuccessor(() => commit({ InstanceType: 't3.medium' }));
       const old = ids().find((id) => id !== successor) ?? '';
-      await cluster.world.cutOff(old);
-      // A check would wait 35 s for an agent that still counts as Online, and the successor restores the quorum sooner.
-      await cluster.world.until('a lost agent', () => !isOnline(old), 30);
-      await cluster.world.until('no quorum', async () => (await check()).Cluster?.Quorum !== 'kept', 60);
-      await cluster.world.reconnect(old);
+      await cutOff(old);
+      // A check would wait 35 s for an agent that still counts as Online.
+      await until('a lost agent', () => !isOnline(old), 30);
+      await until('no quorum', async () => (await check()).Cluster?.Quorum !== 'kept', 60);
+      faults.remove(delay);
+      await reconnect(old);
       if (server.abandonJoin) await converged().then(joinsEnded);
     });
 
