@@ -109,13 +109,15 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
     const placed = truth
       .takingRoom(plane.stack, group, places)
       .filter(({ id }) => !truth.exceptions.isStandIn(id, group));
-    const counted =
-      order?.kind === 'launch' && !order.standIn ? Math.min(there.length, placed.length) : there.length;
-    const live = counted - Math.min(refused.length, Math.max(1, ...declared.map(mostUnavailable)));
     const ceiling = Math.max(0, ...declared.map(highestCeiling));
+    const undrained = (all: typeof there) =>
+      all.length - Math.min(ceiling, all.filter(({ id }) => truth.exceptions.drained.has(id)).length);
+    const isForPlace = order?.kind === 'launch' && !order.standIn;
+    const counted = Math.min(undrained(there), undrained(isForPlace ? placed : there));
+    const live = counted - Math.min(refused.length, Math.max(1, ...declared.map(mostUnavailable)));
     check(
       'ceiling',
-      live <= ceiling + Math.min(ceiling, there.filter(({ id }) => truth.exceptions.drained.has(id)).length),
+      live <= ceiling,
       () => `${name}: ${live} live at the launch of ${entry.id}, at most ${ceiling}`,
     );
     const wasted = wastedLaunches(plane, group);
