@@ -1,4 +1,5 @@
 import { reportPolicyUsage } from '../support/policy-usage.js';
+import { blankVolumes } from './stories/blank-volumes.js';
 import { newVolumes } from './stories/new-volumes.js';
 import { volumeCopies } from './stories/volume-copies.js';
 import { volumeReleases } from './stories/volume-releases.js';
@@ -11,3 +12,4 @@ volumeTrouble();
 volumeReleases();
 newVolumes();
 volumeCopies();
+blankVolumes();

@@ -1,6 +1,13 @@
 import { Aws } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
-import { CONFIG_HASH_TAG, GROUP_TAG, OWN_PREFIXES, STACK_TAG, WARM_TAG } from '../../core/member/tags.js';
+import {
+  BLANK_TAG,
+  CONFIG_HASH_TAG,
+  GROUP_TAG,
+  OWN_PREFIXES,
+  STACK_TAG,
+  WARM_TAG,
+} from '../../core/member/tags.js';
 import type { Wildcard } from './acknowledge.js';
 import { viaService } from './via-service.js';
 
@@ -116,6 +123,16 @@ export const instanceStatements = (stackTag: string): PolicyStatement[] => [
       StringEquals: { [`aws:ResourceTag/${STACK_TAG}`]: stackTag },
       Null: { [`aws:ResourceTag/${GROUP_TAG}`]: 'false', 'aws:TagKeys': 'false' },
       'ForAllValues:StringNotLike': { 'aws:TagKeys': OWN_PREFIXES.map((prefix) => `${prefix}*`) },
+    },
+  }),
+  new PolicyStatement({
+    sid: 'TagBlank',
+    actions: ['ec2:CreateTags', 'ec2:DeleteTags'],
+    resources: [VOLUMES],
+    conditions: {
+      StringEquals: { [`aws:ResourceTag/${STACK_TAG}`]: stackTag },
+      Null: { [`aws:ResourceTag/${GROUP_TAG}`]: 'false', 'aws:TagKeys': 'false' },
+      'ForAllValues:StringEquals': { 'aws:TagKeys': [BLANK_TAG] },
     },
   }),
   // These two statements allow calls that change nothing, which follow a retry or a stale read.

@@ -16,6 +16,14 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
       rule: 'stuck',
     },
     {
+      name: 'forget which volumes are blank when the control plane is deleted',
+      file: 'lib/app/pass/volumes/tag-blank-volumes.ts',
+      find: 'isEnding && blank === true',
+      replace: 'false',
+      story: 'a creation is cancelled before its volumes are formatted',
+      rule: 'sound',
+    },
+    {
       name: "end a stack's rollback at its commit",
       file: HANDLER,
       find: 'return request.wait && (changed ||',

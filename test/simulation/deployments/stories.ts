@@ -311,6 +311,10 @@ export const STORIES = {
     preview: 'rehearsal',
     steps: [created(kv('pet', { members: 'a' })), { app: kv('pet', { members: 'a', isMoved: true }) }],
   },
+  'a creation is cancelled before its volumes are formatted': {
+    group: 'kv',
+    steps: [{ app: kv('pet'), failsAfter: 31 }, created(kv('pet', { isProtected: true }))],
+  },
   'a leader gets a record': { group: 'kv', steps: [created(kv('leader', { members: 'a' }))] },
 } satisfies Record<string, Story>;
 
