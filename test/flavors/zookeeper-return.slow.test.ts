@@ -28,10 +28,12 @@ interface Disk {
   readonly parameters: Readonly<Record<string, string>>;
   /** The configuration of those that serve; absent when nobody does. */
   readonly serving?: string;
+  /** The server's role in its own configuration. */
+  readonly role?: string;
 }
 
 /** A machine that gets the disk of server 2, at 10.0.0.2, whose data is `old`. */
-const bootWith = ({ ensemble = '', parameters, serving = '' }: Disk) => {
+const bootWith = ({ ensemble = '', parameters, serving = '', role = 'participant' }: Disk) => {
   const known = Object.entries(parameters).map(([name, value]) => `[/holdfast/us/zk/${name}]=${value}`);
   const script = [
     ...SCRIPTS,
@@ -50,6 +52,7 @@ const bootWith = ({ ensemble = '', parameters, serving = '' }: Disk) => {
      Serving='${serving}'`,
     'mkdir -p "$DataDir/member" "$DataDir/version-2"; echo old >"$DataDir/version-2/log.1"; cd "$DataDir/member" || exit',
     `printf 'server.%s=10.0.0.%s:2888:3888:participant;0.0.0.0:2181\\n' 1 1 2 2 3 3 >zoo.cfg.dynamic.5`,
+    `sed -i 2s/participant/${role}/ zoo.cfg.dynamic.5`,
     'echo "dynamicConfigFile=$Home/zoo.cfg.dynamic.5" >zoo.cfg; echo 2 >myid; echo i-old >instance',
     ensemble === '' ? '' : `echo ${ensemble} >cluster`,
     'cd /; keep_home; echo "code $?"',
@@ -85,6 +88,11 @@ describe('a machine with the disk of a ZooKeeper server', () => {
     ],
     ['joins as a new one when the ensemble is another', { ensemble: 'a', parameters: { cluster: 'b' } }, NEW],
     ['joins as a new one when that server had never joined', { parameters: { cluster: 'a' } }, NEW],
+    [
+      'joins as a new one when that server had no vote yet',
+      { ensemble: 'a', parameters: { cluster: 'a' }, role: 'observer' },
+      NEW,
+    ],
   ])('%s', (_, disk, outcome) => {
     expect(bootWith(disk)).toEqual([...outcome, `cluster ${disk.parameters.cluster}`]);
   });
