@@ -215,7 +215,7 @@ describe("a stack's deployment", () => {
         const { configHash } = await world.record(ID);
         for (const [spec, Status, rollsBack = false] of requests) {
           const Reason = Status === 'FAILED' && {
-            Reason: expect.stringMatching(/protected.*will not have its data.*"Allow"/),
+            Reason: expect.stringMatching(/protected.*will not have its data.*"Allow".* in its properties$/),
           };
           expect(await send('Update', { spec, rollsBack })).toMatchObject({ Status, ...Reason });
           // A stack's rollback also succeeds if it cannot restore the group.
