@@ -6,7 +6,7 @@ import type { GroupRecord } from '../../core/group/group-record.js';
 import { hasOtherImages } from '../../core/revision/kept-members.js';
 import type { Declaration } from '../../core/revision/stack-resources.js';
 import {
-  CONFIG_KEYS,
+  configKeysBetween,
   differingKeys,
   hasSameConfig,
   reverted,
@@ -103,6 +103,8 @@ interface Undo {
 interface Undos {
   readonly inTurn: readonly Undo[];
   readonly changed: readonly string[];
+  /** Why the whole undo is not among them. */
+  readonly danger?: string;
 }
 
 interface Outcome {
@@ -113,17 +115,17 @@ interface Outcome {
 }
 
 /** A refusal would stop the stack in `UPDATE_ROLLBACK_FAILED`, so a refused rollback keeps as few of the update's keys as it can. */
-const KEPT_IN_TURN: readonly (readonly string[])[] = [
+const keptInTurn = (config: readonly string[]): readonly (readonly string[])[] => [
   ['Allocation'],
-  CONFIG_KEYS,
-  ['Allocation', ...CONFIG_KEYS],
+  config,
+  ['Allocation', ...config],
 ];
 
 const asFarAsAccepted = async (
-  { inTurn, changed }: Undos,
+  { inTurn, changed, danger }: Undos,
   commit: (undo: Undo) => Promise<Committed>,
 ): Promise<Outcome> => {
-  let refusal: string | undefined;
+  let refusal = danger;
   for (const undo of inTurn) {
     try {
       return { committed: await commit(undo), kept: undo.kept, refusal };
@@ -192,7 +194,8 @@ const undoing = async (
   const changed = differingKeys(current.properties, properties);
   const origin = await originOf(runtime, group, current, isStored ? source : undefined);
   const inTurn: Undo[] = [{ properties, origin, kept: [] }];
-  for (const keys of KEPT_IN_TURN) {
+  const config = configKeysBetween(current.properties, properties);
+  for (const keys of keptInTurn(config)) {
     const kept = changed.filter((key) => keys.includes(key));
     if (inTurn.some((it) => it.kept.join() === kept.join())) continue;
     const keeping = Object.entries(Object(current.properties)).filter(([key]) => kept.includes(key));
@@ -204,7 +207,26 @@ const undoing = async (
       kept,
     });
   }
-  return { inTurn, changed };
+  const displaced = isStored ? undefined : displacedVolume(group, current, properties);
+  if (displaced === undefined) return { inTurn, changed };
+  return {
+    inTurn: inTurn.filter(({ kept }) => kept.includes('Instance')),
+    changed,
+    danger: `the new cluster would set aside the destroyed cluster's data on the volumes "${displaced}"`,
+  };
+};
+
+/** A restore in place founds a cluster on renamed volumes. Returns the former name if `properties` would roll that cluster onto it. */
+const displacedVolume = (
+  { createdAgain, volumes = [] }: GroupRecord,
+  current: Revision,
+  properties: Json,
+): string | undefined => {
+  if (current.quorum === undefined || createdAgain === undefined) return undefined;
+  const names = Object.keys(Object(properties).Instance?.Properties?.Volumes ?? {});
+  return names
+    .filter((name) => !current.volumes?.some((it) => it.name === name))
+    .find((name) => volumes.some((it) => it.name === name && it.at < createdAgain.at));
 };
 
 /** `source` is the stored revision whose config the commit has, if there is one. */
