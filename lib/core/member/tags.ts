@@ -16,7 +16,7 @@ export const JOB_DONE = 'done';
 
 /** Marks and names a retained volume. The four tags above do not suffice: volumes deleted on termination carry them too. */
 export const VOLUME_TAG = 'holdfast.volume';
-/** Marks a destroyed group's volume that no healthy member has had, so that another control plane may format it. */
+/** `true` on a destroyed group's volume that was still new, so that another control plane may format it. */
 export const BLANK_TAG = 'holdfast.blank';
 /** The order that created a volume, or an instance of a plugin. */
 export const ORDER_TAG = 'holdfast.order';

@@ -127,7 +127,7 @@ export const instanceStatements = (stackTag: string): PolicyStatement[] => [
   }),
   new PolicyStatement({
     sid: 'TagBlank',
-    actions: ['ec2:CreateTags', 'ec2:DeleteTags'],
+    actions: ['ec2:CreateTags'],
     resources: [VOLUMES],
     conditions: {
       StringEquals: { [`aws:ResourceTag/${STACK_TAG}`]: stackTag },

@@ -7,6 +7,10 @@ import type { World } from '../../support/world.js';
 
 const instance = { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } };
 const DB = pets('db', [PET_ADDRESSES[0]], { instance });
+const CLUSTER = pets('db', PET_ADDRESSES, {
+  plugin: 'etcd',
+  instance: { Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20 } } } },
+});
 
 const volumeOf = (world: World) =>
   world.cloud.ec2.volumes().find(({ state }) => state !== 'deleted') ?? expect.fail('there is no volume');
@@ -33,7 +37,7 @@ const refusesWipedVolume = async (world: World) => {
 };
 
 const story = (title: string, play: (world: World) => Promise<void>) =>
-  scenario(title, play, { alone: true });
+  scenario(title, play, { alone: true, models: true });
 
 export const blankVolumes = () =>
   describe('a volume that a destroyed group has never formatted', () => {
@@ -44,7 +48,7 @@ export const blankVolumes = () =>
         await world.commit(DB);
         await world.settle('db');
         expect(world.cloud.ec2.volumes().map(({ formats }) => formats)).toEqual([1]);
-        expect(Object.keys(volumeOf(world).tags)).not.toContain('holdfast.blank');
+        expect(volumeOf(world).tags['holdfast.blank']).toBe('false');
         await destroy(world);
         await refusesWipedVolume(world);
       });
@@ -62,6 +66,25 @@ export const blankVolumes = () =>
       await Promise.all([world.cloud.clients('user').ec2.send(restore), world.advance(60)]);
       await refusesWipedVolume(world);
     });
+
+    for (const [others, delaySeconds, cancelSeconds, formats] of [
+      ['have not booted', 600, 150, [1, 0, 0]],
+      ['vote, but are not healthy yet', 30, 85, [1, 1, 1]],
+    ] as const)
+      story(`lets a cluster start again that was destroyed while two members ${others}`, async (world) => {
+        let launches = 0;
+        world.before(({ operation, input }) => {
+          if (operation === 'RunInstances' && !Object(input).DryRun && ++launches === 2)
+            world.faults.add({ kind: 'slow-boot', ms: delaySeconds * 1000, forMs: 60_000 });
+        });
+        await world.commit(CLUSTER);
+        await world.advance(cancelSeconds);
+        await destroy(world);
+        expect(world.cloud.ec2.volumes().map((volume) => volume.formats)).toEqual(formats);
+        await world.loseTable();
+        await world.commit(CLUSTER);
+        await world.settle('db', 600);
+      });
 
     story('does not hold the destroy if a policy denies its tag', async (world) => {
       const { denied } = denyTags(world, (tags) => 'holdfast.blank' in tags);

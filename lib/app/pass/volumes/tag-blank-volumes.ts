@@ -1,21 +1,40 @@
+import { RECORD_KEPT_MS } from '../../../core/member/instance.js';
 import { BLANK_TAG } from '../../../core/member/tags.js';
+import { isTaggedBlank, type VolumeRecord } from '../../../core/volumes/volume.js';
 import type { PassState } from '../pass-state.js';
 import { sendBatches } from '../tags/send-batches.js';
 
 /**
- * Copies the record's `blank` to a tag during a destroy, because the stack may delete the table next. The tag is removed once the
- * group exists again. The next pass repeats a call that has failed, and nothing waits for it.
+ * Copies the record's `blank` to a tag during a destroy, because the stack may delete the table next. The tag becomes `false` once the
+ * group exists again: that takes the same permission as setting it. The next pass repeats a call that has failed, and nothing waits for it.
  */
 export const tagBlankVolumes = async (state: PassState): Promise<void> => {
   const { watch, volumes: records = [] } = state.group;
-  const isEnding = watch === 'destroying' || watch === 'destroyed';
-  const wanted = new Map(records.map(({ id, blank }) => [id, isEnding && blank === true]));
-  const toBecome = (isTagged: boolean) =>
-    (state.volumes ?? [])
-      .filter(({ id, tags }) => wanted.get(id) === isTagged && BLANK_TAG in tags !== isTagged)
-      .map(({ id }) => id);
-  await sendBatches(state, [
-    { change: { kind: 'set', tags: { [BLANK_TAG]: 'true' } }, resources: toBecome(true) },
-    { change: { kind: 'remove', keys: [BLANK_TAG] }, resources: toBecome(false) },
-  ]);
+  if (watch === 'destroyed') return;
+  const wanted = new Map(records.map((it) => [it.id, watch === 'destroying' && countsAsNew(state, it)]));
+  await sendBatches(
+    state,
+    [true, false].map((isBlank) => ({
+      change: { kind: 'set', tags: { [BLANK_TAG]: String(isBlank) } },
+      resources: (state.volumes ?? [])
+        .filter((volume) => wanted.get(volume.id) === isBlank && isTaggedBlank(volume) !== isBlank)
+        .map(({ id }) => id),
+    })),
+  );
+};
+
+/**
+ * In a cluster, `blank` also puts a member's launch after those with data, and a member can vote before it is healthy. So there a volume
+ * must never have been attached, as far as the members' records reach back.
+ */
+const countsAsNew = (
+  { group, revision, records, runtime }: PassState,
+  { blank, slot, at }: VolumeRecord,
+): boolean => {
+  if (!blank || revision.quorum === undefined) return blank === true;
+  const recordedSince = Math.max(runtime.clock.now() - RECORD_KEPT_MS, group.createdAgain?.at ?? 0);
+  if (at < recordedSince || group.freedDisks !== undefined) return false;
+  return !records.some(
+    ({ logicalId, disks }) => logicalId === slot && (disks?.since !== undefined || disks?.why === 'lost'),
+  );
 };
