@@ -38,25 +38,30 @@ describe("a stack's rollback of a postgres group", () => {
     );
   });
 
-  story('keeps a cluster that was restored in place off the original volumes', async (world) => {
-    const original = group({ Backup });
-    const send = stackResource(world, 'Shop/Db', original);
-    await send('Create');
-    await world.settle(ID);
-    await world.advance(400);
-    const { URL: From = '', At: Time = '' } = (await world.view(ID)).Backup?.Newest ?? {};
-    await world.api('Group.Destroy', { ID });
-    await world.advance(600);
-    await send('Update', { spec: group({ Backup }, 'restored', { Restore: { From, Time } }) });
-    await world.advance(90);
+  for (const [stage, fault, volume] of [
+    ['has ended', undefined, 'restored'],
+    ['is running', { kind: 'slow-join', ms: 600_000 }, 'restored'],
+    ['never started', { kind: 'no-capacity' }, 'data'],
+  ] as const)
+    story(`sets no data aside if a restore in place ${stage}`, async (world) => {
+      const original = group({ Backup });
+      const send = stackResource(world, 'Shop/Db', original);
+      await send('Create');
+      await world.settle(ID);
+      await world.advance(400);
+      const { URL: From = '', At: Time = '' } = (await world.view(ID)).Backup?.Newest ?? {};
+      await world.api('Group.Destroy', { ID });
+      await world.advance(600);
+      if (fault) world.faults.add({ ...fault, forMs: 150_000 });
+      await send('Update', { spec: group({ Backup }, 'restored', { Restore: { From, Time } }) });
+      await world.advance(140);
 
-    expect(await send('Update', { spec: original, rollsBack: true })).toMatchObject({ Status: 'SUCCESS' });
-    await world.settle(ID, 1_800);
-    const used = world.cloud.ec2.volumes().filter(({ state }) => state === 'in-use');
-    expect(used.map(({ tags }) => tags['holdfast.volume'])).toEqual(Array(3).fill('restored'));
-    expect(JSON.stringify((await world.view(ID)).State)).toContain('differs from stack');
-    expect((await world.events(ID)).find(({ event }) => event === 'group.not-restored')?.reason).toContain(
-      'data on the volumes "data"',
-    );
-  });
+      expect(await send('Update', { spec: original, rollsBack: true })).toMatchObject({ Status: 'SUCCESS' });
+      await world.settle(ID, 1_800);
+      const used = world.cloud.ec2.volumes().filter(({ state }) => state === 'in-use');
+      expect(used.map(({ tags }) => tags['holdfast.volume'])).toEqual(Array(3).fill(volume));
+      const reasons = (await world.events(ID)).map(({ reason }) => reason).join('\n');
+      expect(reasons).not.toContain('old-');
+      expect(reasons.includes('Destroy the group before')).toBe(volume === 'restored');
+    });
 });

@@ -3,10 +3,11 @@ import { type GroupId, groupId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
+import { wasHealthy } from '../../core/member/instance.js';
 import { hasOtherImages } from '../../core/revision/kept-members.js';
 import type { Declaration } from '../../core/revision/stack-resources.js';
 import {
-  configKeysBetween,
+  CONFIG_KEYS,
   differingKeys,
   hasSameConfig,
   reverted,
@@ -15,6 +16,7 @@ import {
   updatesToUndo,
   withUnrestored,
 } from '../../core/revision/stack-updates.js';
+import { configHashOf, hashedParts } from '../../core/spec/config-hash.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { withAllocation } from '../../core/spec/with-allocation.js';
 import type { Committed, Params, SpecDocument } from '../api-types.js';
@@ -115,10 +117,10 @@ interface Outcome {
 }
 
 /** A refusal would stop the stack in `UPDATE_ROLLBACK_FAILED`, so a refused rollback keeps as few of the update's keys as it can. */
-const keptInTurn = (config: readonly string[]): readonly (readonly string[])[] => [
+const KEPT_IN_TURN: readonly (readonly string[])[] = [
   ['Allocation'],
-  config,
-  ['Allocation', ...config],
+  CONFIG_KEYS,
+  ['Allocation', ...CONFIG_KEYS],
 ];
 
 const asFarAsAccepted = async (
@@ -187,15 +189,14 @@ const undoing = async (
     // Such an update may have adopted instances, so its allocation stays.
     const restored = earlier?.properties ?? withAllocation(template.Properties, made.spec.allocation);
     const next = reverted(properties, made.properties, restored);
-    if (!hasSameConfig(next, properties)) source = earlier;
+    if (!hasSameConfig(next, properties) || restoresBucket(properties, next, restored)) source = earlier;
     isStored &&= earlier !== undefined;
     properties = next;
   }
   const changed = differingKeys(current.properties, properties);
   const origin = await originOf(runtime, group, current, isStored ? source : undefined);
   const inTurn: Undo[] = [{ properties, origin, kept: [] }];
-  const config = configKeysBetween(current.properties, properties);
-  for (const keys of keptInTurn(config)) {
+  for (const keys of KEPT_IN_TURN) {
     const kept = changed.filter((key) => keys.includes(key));
     if (inTurn.some((it) => it.kept.join() === kept.join())) continue;
     const keeping = Object.entries(Object(current.properties)).filter(([key]) => kept.includes(key));
@@ -207,26 +208,39 @@ const undoing = async (
       kept,
     });
   }
-  const displaced = isStored ? undefined : displacedVolume(group, current, properties);
+  const displaced = await displacedVolume(runtime, group, updates, current, properties);
   if (displaced === undefined) return { inTurn, changed };
   return {
     inTurn: inTurn.filter(({ kept }) => kept.includes('Instance')),
     changed,
-    danger: `the new cluster would set aside the destroyed cluster's data on the volumes "${displaced}"`,
+    danger: `the new cluster would set aside the destroyed cluster's data on the volumes "${displaced}". Destroy the group before you deploy that name again`,
   };
 };
 
-/** A restore in place founds a cluster on renamed volumes. Returns the former name if `properties` would roll that cluster onto it. */
-const displacedVolume = (
-  { createdAgain, volumes = [] }: GroupRecord,
+/** The bucket of a `postgres` group is a part of its config, although it stands outside `CONFIG_KEYS`. */
+const restoresBucket = (from: Json, to: Json, earlier: Json): boolean =>
+  hashedParts(from).Backup?.Bucket !== hashedParts(to).Backup?.Bucket &&
+  configHashOf(to) === configHashOf(earlier);
+
+/**
+ * A restore in place creates a cluster again, on renamed volumes. Returns the former name if these updates did that, and `properties`
+ * would roll the new cluster onto it. After a restore that never started, the original cluster resumes there instead.
+ */
+const displacedVolume = async (
+  runtime: Runtime,
+  { id, createdAgain, history, volumes = [] }: GroupRecord,
+  updates: readonly StackUpdate[],
   current: Revision,
   properties: Json,
-): string | undefined => {
-  if (current.quorum === undefined || createdAgain === undefined) return undefined;
-  const names = Object.keys(Object(properties).Instance?.Properties?.Volumes ?? {});
-  return names
+): Promise<string | undefined> => {
+  const created = history.find(({ number }) => number === createdAgain?.revision);
+  if (current.quorum === undefined || created === undefined) return undefined;
+  if (!updates.some(({ before, committed }) => !before && committed === created.specHash)) return undefined;
+  const members = await runtime.store.instances(id);
+  if (!members.some((member) => wasHealthy(member) || member.copy !== undefined)) return undefined;
+  return Object.keys(Object(properties).Instance?.Properties?.Volumes ?? {})
     .filter((name) => !current.volumes?.some((it) => it.name === name))
-    .find((name) => volumes.some((it) => it.name === name && it.at < createdAgain.at));
+    .find((name) => volumes.some((it) => it.name === name));
 };
 
 /** `source` is the stored revision whose config the commit has, if there is one. */
