@@ -86,6 +86,18 @@ export const blankVolumes = () =>
         await world.settle('db', 600);
       });
 
+    story('is not one whose attachment no read has shown yet', async (world) => {
+      const lift = world.before(({ operation }) => {
+        if (operation !== 'AttachVolume') return;
+        lift();
+        world.faults.add({ kind: 'read-lag', ms: 60_000, operation: 'DescribeVolumes' });
+      });
+      await world.commit(CLUSTER);
+      await world.until('it is formatted', () => world.cloud.ec2.volumes()[0]?.formats === 1);
+      await destroy(world);
+      expect(volumeOf(world).tags['holdfast.blank']).toBeUndefined();
+    });
+
     story('does not hold the destroy if a policy denies its tag', async (world) => {
       const { denied } = denyTags(world, (tags) => 'holdfast.blank' in tags);
       await cancelCreation(world);

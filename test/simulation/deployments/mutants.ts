@@ -18,7 +18,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'forget which volumes are blank when the control plane is deleted',
       file: 'lib/app/pass/volumes/tag-blank-volumes.ts',
-      find: 'countsAsNew(state, it)',
+      find: 'isNew(it)',
       replace: 'false',
       story: 'a creation is cancelled before its volumes are formatted',
       rule: 'sound',
@@ -82,8 +82,8 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: "keep the whole update if a stack's rollback is refused",
       file: ROLLBACK,
-      find: 'for (const keys of keptInTurn(config))',
-      replace: 'for (const keys of keptInTurn(config).slice(-1))',
+      find: 'for (const keys of KEPT_IN_TURN)',
+      replace: 'for (const keys of KEPT_IN_TURN.slice(-1))',
       story: 'the old image is gone',
       rule: 'undo',
     },

@@ -20,12 +20,23 @@ export const untried = ({ volumesTried }: PassState, { volumes = [] }: Plan): re
 
 /** Attaches and modifies volumes. No order is needed: the next observation shows whether a call took effect. */
 export const actOnVolumes = async (state: PassState, actions: readonly VolumeAction[]): Promise<void> => {
+  await markAttached(state, actions);
   for (const action of actions) {
     if (action.kind === 'create' || !hasTimeFor(state, VOLUME_CALL_MS)) continue;
     state.volumesTried = new Set([...(state.volumesTried ?? []), action.volume]);
     if (action.kind === 'attach') await attach(state, action);
     else await change(state, action);
   }
+};
+
+/** The write precedes the calls, because a member may use its volume before any read shows the attachment. */
+const markAttached = async (state: PassState, actions: readonly VolumeAction[]): Promise<void> => {
+  const { volumes = [] } = state.group;
+  const isFirst = ({ id, neverAttached }: VolumeRecord) =>
+    neverAttached && actions.some((action) => action.kind === 'attach' && action.volume === id);
+  const attached = ({ neverAttached: _, ...record }: VolumeRecord) => record;
+  if (volumes.some(isFirst))
+    await saveGroup(state, { volumes: volumes.map((it) => (isFirst(it) ? attached(it) : it)) }, false);
 };
 
 const attach = async (state: PassState, action: Attach): Promise<void> => {

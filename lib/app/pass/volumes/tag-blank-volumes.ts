@@ -1,4 +1,3 @@
-import { RECORD_KEPT_MS } from '../../../core/member/instance.js';
 import { BLANK_TAG } from '../../../core/member/tags.js';
 import { isTaggedBlank, type VolumeRecord } from '../../../core/volumes/volume.js';
 import type { PassState } from '../pass-state.js';
@@ -11,7 +10,10 @@ import { sendBatches } from '../tags/send-batches.js';
 export const tagBlankVolumes = async (state: PassState): Promise<void> => {
   const { watch, volumes: records = [] } = state.group;
   if (watch === 'destroyed') return;
-  const wanted = new Map(records.map((it) => [it.id, watch === 'destroying' && countsAsNew(state, it)]));
+  // In a cluster, `blank` also puts a member's launch after those with data, and a member can vote before it is healthy.
+  const isNew = ({ blank, neverAttached }: VolumeRecord) =>
+    blank === true && (state.revision.quorum === undefined || neverAttached === true);
+  const wanted = new Map(records.map((it) => [it.id, watch === 'destroying' && isNew(it)]));
   await sendBatches(
     state,
     [true, false].map((isBlank) => ({
@@ -20,21 +22,5 @@ export const tagBlankVolumes = async (state: PassState): Promise<void> => {
         .filter((volume) => wanted.get(volume.id) === isBlank && isTaggedBlank(volume) !== isBlank)
         .map(({ id }) => id),
     })),
-  );
-};
-
-/**
- * In a cluster, `blank` also puts a member's launch after those with data, and a member can vote before it is healthy. So there a volume
- * must never have been attached, as far as the members' records reach back.
- */
-const countsAsNew = (
-  { group, revision, records, runtime }: PassState,
-  { blank, slot, at }: VolumeRecord,
-): boolean => {
-  if (!blank || revision.quorum === undefined) return blank === true;
-  const recordedSince = Math.max(runtime.clock.now() - RECORD_KEPT_MS, group.createdAgain?.at ?? 0);
-  if (at < recordedSince || group.freedDisks !== undefined) return false;
-  return !records.some(
-    ({ logicalId, disks }) => logicalId === slot && (disks?.since !== undefined || disks?.why === 'lost'),
   );
 };
