@@ -48,6 +48,7 @@ describe('examples/cdk-app/postgres.ts', () => {
       expect(await reader.paste('npx holdfast cloud deploy cdk.out/Db.template.json\n')).toBe('');
       const { exitCode, out, err } = reader.steps.at(-1) ?? expect.fail();
       expect([exitCode, out, err.match(/warning: .*/g)], err).toEqual([0, 'Deployed etcd, postgres\n', null]);
+      expect(reader.plane().cloud.elb.targetGroups()).toMatchObject([{ deregistrationDelaySeconds: 10 }]);
     } finally {
       await reader.stop();
     }

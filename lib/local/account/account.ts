@@ -107,7 +107,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     add: ({ ec2 }, id, fields) => ec2.changeWorld((world) => withTemplate(world, id, fields)),
   },
   'target-groups': {
-    fields: ['vpc', 'type'],
+    fields: ['vpc', 'type', 'deregistration-delay'],
     list: ({ elb }) =>
       elb.targetGroups().map(({ arn, name, vpc }) =>
         thing(arn, {
@@ -119,7 +119,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
             .join(', '),
         }),
       ),
-    add: ({ elb }, id, { vpc, type }) => {
+    add: ({ elb }, id, { vpc, type, 'deregistration-delay': delay }) => {
       const arn = id.startsWith('arn:') ? { arn: id } : {};
       const name = id.split('/')[1] ?? id;
       elb.createTargetGroup({
@@ -127,6 +127,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
         ...arn,
         ...(typeof vpc === 'string' && { vpc }),
         ...(typeof type === 'string' && { type }),
+        ...(delay !== undefined && { deregistrationDelaySeconds: Number(delay) }),
       });
     },
   },
@@ -176,6 +177,7 @@ const FORMS: Readonly<Record<string, readonly [form: RegExp, such: string]>> = {
   zone: [/^[a-z]+(-[a-z]+)+-\d[a-z0-9-]*$/, 'a zone, such as eu-west-1a'],
   vpc: [/^vpc-\w+$/, 'a VPC, such as vpc-0abc'],
   type: [/^(instance|ip|lambda|alb)$/, 'instance, ip, lambda or alb'],
+  'deregistration-delay': [/^\d{1,4}$/, 'a number of seconds'],
   size: [/^\d{1,3}$/, 'a number of instances'],
   min: [/^\d{1,3}$/, 'a number of instances'],
   max: [/^\d{1,3}$/, 'a number of instances'],

@@ -107,10 +107,14 @@ const networkOf = (template: Template, values: TemplateValues): readonly Account
       case 'AWS::EC2::SecurityGroup':
         return [{ Kind: 'security-groups', ID, Fields: { name: id, vpc: text(Properties.VpcId) } }];
       case 'AWS::ElasticLoadBalancingV2::TargetGroup': {
-        const { VpcId, TargetType } = Properties;
+        const { VpcId, TargetType, TargetGroupAttributes: attributes } = Properties;
+        const delay: unknown = Array.isArray(attributes)
+          ? attributes.find((it) => it?.Key === 'deregistration_delay.timeout_seconds')?.Value
+          : undefined;
         const Fields = {
           ...(VpcId === undefined ? {} : { vpc: text(VpcId) }),
           ...(TargetType === undefined ? {} : { type: text(TargetType) }),
+          ...(typeof delay === 'string' && { 'deregistration-delay': delay }),
         };
         return [{ Kind: 'target-groups', ID: text({ Ref: id }), Fields }];
       }
