@@ -156,6 +156,15 @@ describe('Restore', () => {
     },
   );
 
+  story('gets no warning when a rollback brings it back', async (world, Restore) => {
+    await commit(world, ID, { flavor: { Restore } });
+    await world.settle(ID, HOUR);
+    await commit(world, ID, { flavor: { Parameters: { work_mem: '8MB' } } });
+    const plan = JSON.stringify(await world.api('Group.Rollback', { ID }));
+    expect([plan.includes('Restore.From'), plan.includes('changes nothing')]).toEqual([true, false]);
+    await world.settle(ID, HOUR);
+  });
+
   story(
     'is a copy for hours, in which no member is terminated and no backup is late',
     async (world, Restore) => {

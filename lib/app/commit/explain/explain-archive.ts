@@ -7,11 +7,12 @@ import { declaresVolume, placeOfVolume } from '../../views/volume-views.js';
 import { IN_PLACE } from '../check/check-restore.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { Findings } from '../findings.js';
+import { undoesCommit } from '../origin.js';
 
 /** Says whether a commit's `Restore` founds the cluster. `kept` has the volumes with the group's tags. */
 export function explainArchive(
   { flavors }: Pick<Runtime, 'flavors'>,
-  { record, before, revision, members }: CommitEffects,
+  { record, before, revision, members, origin }: CommitEffects,
   kept: readonly VolumeDescription[],
 ): Findings {
   const restoreOf = ({ spec: { flavor } }: Revision) =>
@@ -20,6 +21,7 @@ export function explainArchive(
   const isLive = record !== undefined && record.watch !== 'destroyed';
   if (
     restore === undefined ||
+    (undoesCommit(origin) && record?.status.current !== undefined) ||
     (isLive && before && JSON.stringify(restoreOf(before)) === JSON.stringify(restore))
   )
     return {};
