@@ -191,7 +191,7 @@ describe('holdfast group wait --destroyed', () => {
     const blocked = 'not done: destroy i-2: termination protection (an operator is needed)';
     const ran = await run('group wait web --destroyed', {
       answers: oneByOne([
-        destroying({ Instances: two }),
+        destroying({ Instances: two, OpenOrders: [{ Kind: 'drain' }] as never }),
         destroying({ Instances: two.slice(1), Reasons: ['1 of 3 missing', blocked] }),
         destroying({ Instances: [instanceView({ State: 'terminated' })] }),
         destroying({ Instances: [] }),
@@ -199,7 +199,7 @@ describe('holdfast group wait --destroyed', () => {
       ]),
     });
     expect(ran.err).toBe(
-      `web: destroying: 2 left\nweb: destroying: 1 left; waiting to terminate i-2: termination protection\nweb: confirming with EC2 that no instance is left\n`,
+      `web: destroying: 2 left; 1 draining\nweb: destroying: 1 left; waiting to terminate i-2: termination protection\nweb: confirming with EC2 that no instance is left\n`,
     );
     const late = await run('group wait web --destroyed --timeout 2s', {
       answers: oneByOne([destroying({ Instances: two })]),
