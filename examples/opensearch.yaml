@@ -7,7 +7,8 @@
 groups:
   opensearch:
     Properties:
-      Allocation: { LogicalIDs: [10.0.1.80, 10.0.2.80, 10.0.3.80, 10.0.1.81] }
+      # All five vote, so a majority survives the loss of any zone. Of four, OpenSearch would pick three without regard to zones.
+      Allocation: { LogicalIDs: [10.0.1.80, 10.0.2.80, 10.0.3.80, 10.0.1.81, 10.0.2.81] }
       # A new member must stay healthy this long, so that a release that crashes late stops after one member.
       Updating: { Duration: 3m }
       Instance:
@@ -27,7 +28,10 @@ groups:
           Init: |
             set -e
             id opensearch || useradd -r opensearch
-            mkdir -p /data/opensearch /var/log/opensearch /opt/opensearch/logs
+            mkdir -p /data/opensearch /var/log/opensearch /opt/opensearch/{logs,config/jvm.options.d}
+            # OpenSearch advises half of the memory. Above about 30 GB, Java needs pointers of twice the size.
+            heap=$(awk '/^MemTotal/ { mb = int($2 / 2048); print (mb < 30720 ? mb : 30720) }' /proc/meminfo)
+            printf '%s\n' "-Xms${heap}m" "-Xmx${heap}m" >/opt/opensearch/config/jvm.options.d/heap.options
             # Another image may give the user another ID.
             chown -R opensearch: /data/opensearch /var/log/opensearch /opt/opensearch/{config,logs}
             token=$(curl -sf -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' 169.254.169.254/latest/api/token)
@@ -67,6 +71,15 @@ groups:
               [ "$after" = "$before" ] || api PUT _cluster/settings \
                 "$(jq -c --arg key $KEY '{persistent: {($key): (if . == [] then null else join(",") end)}}' <<<"$after")"
             }
+            # Removes the delay that Stop has set, once it is over. The odd value tells it from an index's own.
+            end_delay() {
+              export DELAY=index.unassigned.node_left.delayed_timeout UNTIL=cluster.metadata.delayed_until
+              api GET '_cluster/settings?flat_settings' | jq -e '(.persistent[env.UNTIL] // empty | tonumber) < now' >/dev/null || return 0
+              api GET "_all/_settings/$DELAY?flat_settings" | jq -r 'to_entries[] | select(.value.settings[env.DELAY] == "901s").key | @uri' | {
+                while read -r index; do api PUT "$index/_settings" "{\"$DELAY\": null}" || failed=1; done
+                [ -z "$failed" ]
+              } && api PUT _cluster/settings "{\"persistent\": {\"$UNTIL\": null}}"
+            }
             END
 
             cd /etc/systemd/system
@@ -90,6 +103,7 @@ groups:
             #!/bin/bash
             . /usr/local/lib/opensearch.sh
             [ -n "$(find /run/opensearch-leaving -mmin -15 2>/dev/null)" ] || exclude -
+            end_delay
             END
             printf '%s\n' '[Service]' Type=oneshot ExecStart=/usr/local/bin/opensearch-stay >opensearch-stay.service
             printf '%s\n' '[Timer]' OnCalendar=minutely '[Install]' WantedBy=timers.target >opensearch-stay.timer
@@ -107,11 +121,13 @@ groups:
               | {Quorum: true, Complete: all(shards; . != []), Members: [.nodes | to_entries[] | .value.name as $name | {
                   Name: $name, Address: $name, Votes: true, Healthy: true, Leader: (.key == $manager),
                   Copying: (IN($name; $leaving[]) and IN(.key; $sources[]))}]}' <<<"$state"
-          # Refuses unless every shard has a current copy elsewhere. The delay keeps the others from copying this member's shards.
+          # Refuses unless every shard has a current copy elsewhere.
           Stop: |
             . /usr/local/lib/opensearch.sh
             others=$HOLDFAST_PEERS
-            api PUT _all/_settings '{"index.unassigned.node_left.delayed_timeout": "15m"}'
+            # For 15 minutes, the others do not copy this member's shards. An index with its own delay keeps that.
+            api PUT _cluster/settings '{"persistent": {"cluster.metadata.delayed_until": '$((EPOCHSECONDS + 901))'}}' &&
+              api PUT '_all/_settings?preserve_existing=true' '{"index.unassigned.node_left.delayed_timeout": "901s"}'
             api POST _flush
             state | jq -en "$SHARDS"'input | all(shards; . - [env.me] != [])' || exit 65
             systemctl stop opensearch

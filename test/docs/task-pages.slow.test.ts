@@ -89,8 +89,8 @@ const TASKS: Readonly<Record<string, Task>> = {
   },
   'shards.md': {
     check: ({ running, step }) => {
-      expect(step(/^flavor healthy/).out.match(/healthy +(?:leader|voter)/g)).toHaveLength(4);
-      expect(step(/--pretend/).out).toContain('Terminating 1 instances to reduce the group size to 3');
+      expect(step(/^flavor healthy/).out.match(/healthy +(?:leader|voter)/g)).toHaveLength(5);
+      expect(step(/--pretend/).out).toContain('Terminating 2 instances to reduce the group size to 3');
       const addresses = running('opensearch').map(({ privateIp }) => privateIp);
       expect(addresses.sort()).toEqual(['10.0.1.80', '10.0.2.80', '10.0.3.80']);
       expect(step(/^volume ls/).out).toContain('10.0.1.81');

@@ -5,7 +5,7 @@ import { opensearchCluster } from './opensearch-cluster.js';
 describeOnNodes('examples/opensearch.yaml without volumes', () => {
   const cluster = opensearchCluster((properties) => {
     delete properties.Instance.Properties.Volumes;
-    properties.Allocation.LogicalIDs.pop();
+    properties.Allocation.LogicalIDs.length = 3;
     // Nothing but the rule for shards may keep the member.
     properties.Repair = { UnhealthyTimeout: '30s', MaxUnhealthy: '100%' };
     properties.Updating = { DrainTimeout: '20s' };

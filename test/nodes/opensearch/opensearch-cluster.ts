@@ -12,7 +12,7 @@ import { bareImage } from '../support/test-image.js';
 export const ID = 'opensearch';
 const PREFIX = '/var/cache/holdfast/opensearch-3.5';
 const EXAMPLES = new URL('../../../examples/', import.meta.url);
-/** The example's addresses, and one for an exchange. */
+/** The example's addresses. */
 const HOSTS = '10.0.1.80 10.0.2.80 10.0.3.80 10.0.1.81 10.0.2.81';
 
 /** The same files as `examples/opensearch-local/build-root.sh` installs. */
