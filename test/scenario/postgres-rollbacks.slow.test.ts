@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import type { JsonObject } from '../../lib/core/base/json.js';
+import type { Json } from '../../lib/core/base/json.js';
 import { POSTGRES_KEYS } from '../support/postgres-group.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
@@ -9,7 +9,7 @@ import type { World } from '../support/world.js';
 const ID = 'db';
 const Backup = { Every: '1d', Keep: 2, Bucket: 'shop-backups' };
 
-const group = (properties: JsonObject, volume = 'data', flavor: JsonObject = {}) =>
+const group = (properties: Record<string, Json>, volume = 'data', flavor: Record<string, Json> = {}) =>
   pets(ID, PET_ADDRESSES, {
     plugin: 'postgres',
     flavor: { ...POSTGRES_KEYS, ...flavor },
