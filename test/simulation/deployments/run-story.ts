@@ -5,7 +5,7 @@ import { START, startWorld, type World } from '../../support/world.js';
 import { dice } from '../generators/dice.js';
 import type { Outcome } from '../simulation.js';
 import { Account, TYPES } from './account.js';
-import { type App, groupsOf, IMAGES, type Stateful, type Web, withKv, withWeb } from './app.js';
+import { type App, groupsOf, IMAGES, type Stateful, sizeOf, type Web, withKv, withWeb } from './app.js';
 import { CommandLine } from './command-line.js';
 import { COPY_MINUTES, Incidents, LARGER_GIB } from './incidents.js';
 import { rehearse } from './rehearse.js';
@@ -157,8 +157,9 @@ class User {
       await this.#world.advance(attempt === 1 ? 30 : 900);
       this.#account.deleteAbandonedInterfaces();
       const from = this.#inForce;
+      const wasDown = this.#lacksMember(app);
       if (await this.#deploy({ app })) {
-        why = await this.#untilAsDeclared(from, app);
+        why = await this.#untilAsDeclared(from, app, wasDown);
         break;
       }
       why = [...this.#stacks.values()].find(({ status }) => status.includes('ROLLBACK'))?.reason ?? '';
@@ -170,11 +171,20 @@ class User {
     return why === undefined;
   }
 
+  #lacksMember(app: App): boolean {
+    const { group } = this.#story;
+    const declared = app[group];
+    const running = this.#world.members(group).filter(({ state }) => state === 'running');
+    return (
+      this.#incidents.played.has('a member is down') || running.length < (declared ? sizeOf(declared) : 0)
+    );
+  }
+
   /** A group that waits has to be as declared at once, unless a member was down before an update that changes none. */
-  async #untilAsDeclared(from: App | undefined, app: App): Promise<string | undefined> {
+  async #untilAsDeclared(from: App | undefined, app: App, wasDown: boolean): Promise<string | undefined> {
     const [{ group }, { played }] = [this.#story, this.#incidents];
     const isSame = from && isDeepStrictEqual(corrected(from, played)[group], app[group]);
-    const mayLag = app.kv?.waits === false || (isSame && played.has('a member is down'));
+    const mayLag = app.kv?.waits === false || (isSame && wasDown);
     for (let minutes = mayLag ? 30 : 0; minutes > 0; minutes -= 1)
       if (this.witness.whyNotAsDeclared(app)) await this.#world.advance(60);
     return this.witness.whyNotAsDeclared(app);
