@@ -191,13 +191,15 @@ describe('a ZooKeeper server that joins', () => {
 
   it.each([
     [
-      'adds itself when it serves',
+      'adds itself when it serves, after it has marked its volume',
       '3',
-      ['reconfig -add server.3=10.0.0.3:2888:3888:participant;0.0.0.0:2181 by 10.0.0.2'],
+      'echo marked',
+      ['marked', 'synced', 'reconfig -add server.3=10.0.0.3:2888:3888:participant;0.0.0.0:2181 by 10.0.0.2'],
     ],
-    ['does not when it was told not to', '0', []],
-    ['does not when it cannot tell', '1', []],
-  ])('%s', (_, known, changes) => {
+    ['does not when it was told not to', '0', 'true', []],
+    ['does not when it cannot tell', '1', 'true', []],
+    ['does not when it cannot mark its volume', '3', 'false', []],
+  ])('%s', (_, known, remember, changes) => {
     const said = run(
       "Path=/holdfast/us/zk Server=3 Address=10.0.0.3 Instance=i-3 Addresses='10.0.0.1 10.0.0.2 10.0.0.3'",
       ...FUNCTIONS,
@@ -206,6 +208,7 @@ describe('a ZooKeeper server that joins', () => {
       functionOf('enlisted'),
       worldOf({ servers: { 1: 'follower', 2: 'leader' }, strangers: ['3'], here: '3' }),
       `known() { return ${known}; }`,
+      `remember() { ${remember}; }; flush() { echo synced; }`,
       'enlisted',
     ).said;
     expect(said).toEqual([...changes, 'left: 1 2']);
