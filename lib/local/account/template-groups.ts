@@ -114,7 +114,8 @@ const networkOf = (template: Template, values: TemplateValues): readonly Account
         const Fields = {
           ...(VpcId === undefined ? {} : { vpc: text(VpcId) }),
           ...(TargetType === undefined ? {} : { type: text(TargetType) }),
-          ...(typeof delay === 'string' && { 'deregistration-delay': delay }),
+          // The local cloud cannot resolve a dynamic reference, and keeps the default.
+          ...(typeof delay === 'string' && /^\d{1,4}$/.test(delay) && { 'deregistration-delay': delay }),
         };
         return [{ Kind: 'target-groups', ID: text({ Ref: id }), Fields }];
       }
