@@ -191,4 +191,15 @@ describeOnNodes('the backups of a Galera cluster', () => {
     );
     await backupFails('a restore began during the backup');
   });
+
+  it('discard a copy without tables, if they were dropped after the backup began', async () => {
+    await wrap(
+      'mariabackup',
+      `mariadb -e 'drop database if exists t; drop database if exists \`two words\`'
+      exec /usr/bin/mariabackup "$@"`,
+    );
+    const before = await newest();
+    await backupFails('all tables were dropped during the backup');
+    expect(await newest()).toEqual(before);
+  });
 }, ['mariadbd', 'mariabackup']);

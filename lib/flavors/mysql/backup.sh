@@ -7,6 +7,8 @@ copy() {
   mariabackup --backup --user=root --target-dir="$1/data" 2>"$1/log" >&2 && mariabackup --prepare --target-dir="$1/data" 2>>"$1/log" >&2 ||
     { say "mariabackup: $(tail -n 1 "$1/log")"; return 1; }
   [ ! -e "$1/data/mysql/$RESTORING.frm" ] || { say 'a restore began during the backup'; return 66; }
+  (cd "$1/data" && find . -name '*.frm' ! -path './mysql/*' ! -path './sys/*' ! -path './performance_schema/*' -print -quit) | grep -q . ||
+    { say 'all tables were dropped during the backup'; return 66; }
   tar -czf "$1/file" -C "$1/data" . && rm -rf "$1/data"
 }
 
