@@ -41,6 +41,7 @@ describe("a stack's rollback of a postgres group", () => {
   for (const [stage, fault, volume] of [
     ['has ended', undefined, 'restored'],
     ['is running', { kind: 'slow-join', ms: 600_000 }, 'restored'],
+    ['is booting', { kind: 'slow-boot', ms: 200_000 }, 'restored'],
     ['never started', { kind: 'no-capacity' }, 'data'],
   ] as const)
     story(`sets no data aside if a restore in place ${stage}`, async (world) => {

@@ -3,7 +3,7 @@ import { type GroupId, groupId } from '../../core/base/ids.js';
 import type { Json } from '../../core/base/json.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { wasHealthy } from '../../core/member/instance.js';
+import { isPresent, wasHealthy } from '../../core/member/instance.js';
 import { hasOtherImages } from '../../core/revision/kept-members.js';
 import type { Declaration } from '../../core/revision/stack-resources.js';
 import {
@@ -228,7 +228,7 @@ const restoresBucket = (from: Json, to: Json, earlier: Json): boolean =>
  */
 const displacedVolume = async (
   runtime: Runtime,
-  { id, createdAgain, history, volumes = [] }: GroupRecord,
+  { id, createdAgain, history, orders, volumes = [] }: GroupRecord,
   updates: readonly StackUpdate[],
   current: Revision,
   properties: Json,
@@ -237,7 +237,10 @@ const displacedVolume = async (
   if (current.quorum === undefined || created === undefined) return undefined;
   if (!updates.some(({ before, committed }) => !before && committed === created.specHash)) return undefined;
   const members = await runtime.store.instances(id);
-  if (!members.some((member) => wasHealthy(member) || member.copy !== undefined)) return undefined;
+  const hasStarted =
+    orders.some(({ kind }) => kind === 'launch') ||
+    members.some((member) => isPresent(member) || wasHealthy(member) || member.copy !== undefined);
+  if (!hasStarted) return undefined;
   return Object.keys(Object(properties).Instance?.Properties?.Volumes ?? {})
     .filter((name) => !current.volumes?.some((it) => it.name === name))
     .find((name) => volumes.some((it) => it.name === name));
