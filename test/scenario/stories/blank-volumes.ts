@@ -20,8 +20,8 @@ const destroy = async (world: World) => {
   await world.until('it is destroyed', async () => (await world.record('db')).watch === 'destroyed', 300);
 };
 
-const cancelCreation = async (world: World) => {
-  await world.commit(DB);
+const cancelCreation = async (world: World, group = DB) => {
+  await world.commit(group);
   await world.until('a volume exists', () => world.cloud.ec2.volumes().length > 0);
   await destroy(world);
   expect(volumeOf(world).formats).toBe(0);
@@ -96,6 +96,18 @@ export const blankVolumes = () =>
       await world.until('it is formatted', () => world.cloud.ec2.volumes()[0]?.formats === 1);
       await destroy(world);
       expect(volumeOf(world).tags['holdfast.blank']).toBeUndefined();
+    });
+
+    story("gets no cluster's data until its tag has been cleared", async (world) => {
+      await cancelCreation(world, CLUSTER);
+      const { lift } = denyTags(world, (tags) => 'holdfast.blank' in tags);
+      await world.commit(CLUSTER);
+      await world.advance(240);
+      const failed = (await world.events('db')).find(({ event }) => event === 'volume.failed');
+      expect(failed?.reason).toContain('cannot set its tag holdfast.blank to false: UnauthorizedOperation');
+      expect(volumeOf(world)).toMatchObject({ formats: 0, tags: { 'holdfast.blank': 'true' } });
+      lift();
+      await world.settle('db', 1_800);
     });
 
     story('does not hold the destroy if a policy denies its tag', async (world) => {

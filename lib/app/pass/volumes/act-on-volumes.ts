@@ -3,9 +3,9 @@ import type { EventName } from '../../../core/group/group-event.js';
 import type { Plan, VolumeAction } from '../../../core/plan.js';
 import type { VolumeDescription, VolumeRecord } from '../../../core/volumes/volume.js';
 import { REFUSED_CHANGE_MS, withoutReset } from '../../../core/volumes/wanted-shape.js';
-import type { VolumeOutcome } from '../../../ports/volumes.js';
 import { hasTimeFor, type PassState, publishEvent, saveEvents, saveGroup } from '../pass-state.js';
 import { saveDisks } from './look-at-volumes.js';
+import { clearBlankTags } from './tag-blank-volumes.js';
 
 const VOLUME_CALL_MS = 15_000;
 /** EC2 shows a modification only once it takes effect, and accepts the next only when it is complete. */
@@ -20,23 +20,38 @@ export const untried = ({ volumesTried }: PassState, { volumes = [] }: Plan): re
 
 /** Attaches and modifies volumes. No order is needed: the next observation shows whether a call took effect. */
 export const actOnVolumes = async (state: PassState, actions: readonly VolumeAction[]): Promise<void> => {
-  await markAttached(state, actions);
+  const held = await markAttached(state, actions);
   for (const action of actions) {
     if (action.kind === 'create' || !hasTimeFor(state, VOLUME_CALL_MS)) continue;
     state.volumesTried = new Set([...(state.volumesTried ?? []), action.volume]);
-    if (action.kind === 'attach') await attach(state, action);
-    else await change(state, action);
+    const reason = held.get(action.volume);
+    if (action.kind === 'change') await change(state, action);
+    else if (reason === undefined) await attach(state, action);
+    else await recordRefusal(state, action, reason);
   }
 };
 
-/** The write precedes the calls, because a member may use its volume before any read shows the attachment. */
-const markAttached = async (state: PassState, actions: readonly VolumeAction[]): Promise<void> => {
+/**
+ * Clears the tag and the record of each cluster volume that is about to be attached for the first time. Both precede the call, because a
+ * member may use its volume before any read shows the attachment. Returns the volumes that must wait, each with the reason.
+ */
+const markAttached = async (
+  state: PassState,
+  actions: readonly VolumeAction[],
+): Promise<ReadonlyMap<VolumeId, string>> => {
   const { volumes = [] } = state.group;
-  const isFirst = ({ id, neverAttached }: VolumeRecord) =>
-    neverAttached && actions.some((action) => action.kind === 'attach' && action.volume === id);
+  const first = volumes
+    .filter(
+      ({ id, neverAttached }) =>
+        neverAttached && actions.some((it) => it.kind === 'attach' && it.volume === id),
+    )
+    .map(({ id }) => id);
+  const held = await clearBlankTags(state, first);
+  const isCleared = ({ id }: VolumeRecord) => first.includes(id) && !held.has(id);
   const attached = ({ neverAttached: _, ...record }: VolumeRecord) => record;
-  if (volumes.some(isFirst))
-    await saveGroup(state, { volumes: volumes.map((it) => (isFirst(it) ? attached(it) : it)) }, false);
+  if (volumes.some(isCleared))
+    await saveGroup(state, { volumes: volumes.map((it) => (isCleared(it) ? attached(it) : it)) }, false);
+  return held;
 };
 
 const attach = async (state: PassState, action: Attach): Promise<void> => {
@@ -53,19 +68,17 @@ const attach = async (state: PassState, action: Attach): Promise<void> => {
     await saveDisks(state);
     return publishVolumeEvent(state, 'volume.attached', action, `${volume} (${action.reason})`, instance);
   }
-  if (outcome.kind === 'refused') await recordRefusal(state, action, outcome);
+  if (outcome.kind === 'refused') await recordRefusal(state, action, outcome.reason);
 };
 
 /** Publishes a refused attachment once, and keeps the reason on the member's record while it waits. */
-const recordRefusal = async (state: PassState, action: Attach, { reason }: Refusal): Promise<void> => {
+const recordRefusal = async (state: PassState, action: Attach, reason: string): Promise<void> => {
   const record = state.records.find(({ id }) => id === action.instance);
   const wrong = `volume "${action.name}" (${action.volume}): ${reason}`;
   if (record === undefined || (record.disks?.since === undefined && record.disks?.wrong === wrong)) return;
   await saveEvents(state, (it) => it === record && { kind: 'disks', disks: { wrong, why: 'refused' } });
   await publishVolumeEvent(state, 'volume.failed', action, wrong, action.instance);
 };
-
-type Refusal = Extract<VolumeOutcome, { readonly reason: string }>;
 
 const change = async (state: PassState, action: Change): Promise<void> => {
   const { volume, to } = action;

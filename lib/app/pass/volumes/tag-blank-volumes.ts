@@ -1,3 +1,4 @@
+import type { VolumeId } from '../../../core/base/ids.js';
 import { BLANK_TAG } from '../../../core/member/tags.js';
 import { isTaggedBlank, type VolumeRecord } from '../../../core/volumes/volume.js';
 import type { PassState } from '../pass-state.js';
@@ -5,7 +6,7 @@ import { sendBatches } from '../tags/send-batches.js';
 
 /**
  * Copies the record's `blank` to a tag during a destroy, because the stack may delete the table next. The tag becomes `false` once the
- * group exists again: that takes the same permission as setting it. The next pass repeats a call that has failed, and nothing waits for it.
+ * group exists again: that takes the same permission as setting it. The next pass repeats a call that has failed.
  */
 export const tagBlankVolumes = async (state: PassState): Promise<void> => {
   const { watch, volumes: records = [] } = state.group;
@@ -23,4 +24,18 @@ export const tagBlankVolumes = async (state: PassState): Promise<void> => {
         .map(({ id }) => id),
     })),
   );
+};
+
+/** Sets the tag of these volumes to `false`. Returns those that may still have `true`, each with the reason. */
+export const clearBlankTags = async (
+  state: PassState,
+  ids: readonly VolumeId[],
+): Promise<ReadonlyMap<VolumeId, string>> => {
+  const resources = ids.filter((id) => state.volumes?.some((it) => it.id === id && isTaggedBlank(it)));
+  const { changed, refused } = await sendBatches(state, [
+    { change: { kind: 'set', tags: { [BLANK_TAG]: 'false' } }, resources },
+  ]);
+  const why = (id: VolumeId) =>
+    `cannot set its tag ${BLANK_TAG} to false: ${refused.get(id) ?? 'EC2 has not accepted CreateTags yet'}`;
+  return new Map(resources.filter((id) => !changed.has(id)).map((id) => [id, why(id)]));
 };
