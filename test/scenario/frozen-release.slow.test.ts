@@ -5,6 +5,7 @@ import { ALIAS, publish } from '../support/scenario/scenario-images.js';
 import { NEW, OLD, running } from '../support/scenario/scenario-rollbacks.js';
 import { ID } from '../support/scenario/scenario-rollouts.js';
 import { startSite } from '../support/scenario/scenario-site.js';
+import { pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const OPTIONS = { alone: true };
@@ -56,6 +57,28 @@ describe('a freeze while the successor of a pet boots', () => {
       site.fails = (_, image) => image === OLD;
       await world.advance(240);
       expect(site.serving()).toEqual([NEW]);
+    },
+    OPTIONS,
+  );
+
+  scenario(
+    'keeps out an only pet while another group serves in its target group',
+    async (world) => {
+      const { elb } = world.cloud;
+      const arn = elb.createTargetGroup({ name: ID, deregistrationDelaySeconds: 0 });
+      const commit = (id: string, ImageId: string) =>
+        world.commit(pets(id, [id], { run: { ImageId }, instance: { TargetGroupARNs: [arn] } }));
+      const isRegistered = () => elb.targets(arn).some(({ id }) => id === running(world, NEW)[0]);
+      for (const id of [ID, 'other']) {
+        await commit(id, OLD);
+        await world.settle(id);
+      }
+      await commit(ID, NEW);
+      await freezeAt(world, NEW);
+      await world.advance(600);
+      expect(isRegistered()).toBe(false);
+      for (const { id } of world.members('other')) elb.setTarget(arn, id, 'HTTP 500');
+      await world.until('it is registered', isRegistered, 120);
     },
     OPTIONS,
   );
