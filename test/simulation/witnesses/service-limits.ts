@@ -12,4 +12,6 @@ export const SERVICE_LIMITS = {
   retry: 'the grace plus 25 minutes',
   /** Ends when all instances have the declared config. */
   growth: 'A larger size can wait for a rollout',
+  /** Ends like any loss, counted from the termination, and whenever fewer than the minimum available serve. */
+  booting: 'a rollout can replace an outdated stand-in that is still booting',
 } as const;

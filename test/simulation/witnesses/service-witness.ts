@@ -14,6 +14,7 @@ import type { Models } from '../../../lib/local/models/index.js';
 import { SCARCE_TYPE, specOf, TARGET_GROUP } from '../generators/spec-of.js';
 import type { Action, PlaneName } from '../generators/story.js';
 import { STACKS } from '../runner/plane.js';
+import { allowanceOf } from './budget.js';
 import type { Checks } from './checks.js';
 import { Declarations } from './declarations.js';
 import type { SERVICE_LIMITS } from './service-limits.js';
@@ -158,6 +159,8 @@ export class ServiceWitness {
     const versions = [
       ...documents.map((it) => it.Instance.Properties.Tags?.Version),
       ...members.map(({ tags }) => tags.Version),
+      // A rollout can terminate its only member between two observations.
+      ...[...served].flatMap((it) => cloud.ec2.instance(it) ?? []).map(({ tags }) => tags.Version),
     ];
     if (new Set(versions).size > 1) group.mixedAt = now;
     else if (group.serving.size >= declared.leastSize(now)) group.uniformAt = now;
@@ -179,10 +182,28 @@ export class ServiceWitness {
     else
       check(
         'service',
-        group.serving.size + recent >= size,
+        group.serving.size + recent >= size ||
+          group.serving.size + recent + this.#rolledWhileBooting(group, size, since) >= size,
         () =>
           `${STACKS[plane]} "${id}": ${group.serving.size} of ${size} are in service, and only ${recent} were lost in the last ${backMs(this.#parts) / MINUTE_MS} minutes`,
       );
+  }
+
+  /** The limit `booting`: outdated replacements that a rollout has terminated before they served, if it keeps its minimum available. */
+  #rolledWhileBooting({ plane, id, declared, serving, served }: Group, size: number, since: number): number {
+    const { clock, ec2 } = this.#parts.cloud;
+    const documents = declared.documents(clock.now());
+    if (documents.some((it) => serving.size < allowanceOf(it, size).floor)) return 0;
+    const versions = documents.map((it) => Object(it).Instance.Properties.Tags?.Version);
+    return ec2.books
+      .all()
+      .filter((it) => (it.endedAt ?? NEVER) > since && !served.has(it.id) && !this.#harmed.has(it.id))
+      .filter(
+        ({ tagsAtLaunch: tags }) =>
+          tags['holdfast.stack'] === STACKS[plane] &&
+          tags['infrakit.group'] === id &&
+          !versions.includes(tags.Version),
+      ).length;
   }
 
   /**
