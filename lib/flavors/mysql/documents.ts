@@ -45,7 +45,7 @@ export const DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('mysql', Pat
   },
   leave: {
     description: 'Removes a Galera member from a cluster that its group has joined',
-    timeoutSeconds: 180,
+    timeoutSeconds: 210,
     script: documentScript(import.meta.url, './leave.sh'),
   },
   recover: {
