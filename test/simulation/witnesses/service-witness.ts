@@ -189,21 +189,28 @@ export class ServiceWitness {
       );
   }
 
-  /** The limit `booting`: outdated replacements that a rollout has terminated before they served, if it keeps its minimum available. */
-  #rolledWhileBooting({ plane, id, declared, serving, served }: Group, size: number, since: number): number {
+  /**
+   * The limit `booting`: outdated replacements that a rollout has terminated before they served, if it keeps its minimum available.
+   * Only one counts for each failed member, so a loop of launches and terminations is not excused.
+   */
+  #rolledWhileBooting(group: Group, size: number, since: number): number {
+    const { plane, id, declared, serving, served, failedAt } = group;
     const { clock, ec2 } = this.#parts.cloud;
     const documents = declared.documents(clock.now());
     if (documents.some((it) => serving.size < allowanceOf(it, size).floor)) return 0;
     const versions = documents.map((it) => Object(it).Instance.Properties.Tags?.Version);
     return ec2.books
       .all()
-      .filter((it) => (it.endedAt ?? NEVER) > since && !served.has(it.id) && !this.#harmed.has(it.id))
+      .filter((it) => it.endedBy === 'api' && !served.has(it.id) && !this.#harmed.has(it.id))
       .filter(
         ({ tagsAtLaunch: tags }) =>
           tags['holdfast.stack'] === STACKS[plane] &&
           tags['infrakit.group'] === id &&
+          tags['holdfast.warm'] === undefined &&
           !versions.includes(tags.Version),
-      ).length;
+      )
+      .slice(0, failedAt.size)
+      .filter(({ endedAt = NEVER }) => endedAt > since).length;
   }
 
   /**
