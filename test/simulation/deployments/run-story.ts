@@ -149,7 +149,7 @@ class User {
     if (this.#story.isHasty) await this.#continueRollbacks();
     await this.#incidents.end();
     this.#say('every fault has ended');
-    const app = corrected(last, this.#incidents.played);
+    const app = corrected(last, this.#inForce, this.#incidents.played);
     let why: string | undefined;
     // An interface that a cleanup has left keeps its address until its member has moved its shards.
     for (const attempt of [1, 2]) {
@@ -183,7 +183,7 @@ class User {
   /** A group that waits has to be as declared at once, unless a member was down before an update that changes none. */
   async #untilAsDeclared(from: App | undefined, app: App, wasDown: boolean): Promise<string | undefined> {
     const [{ group }, { played }] = [this.#story, this.#incidents];
-    const isSame = from && isDeepStrictEqual(corrected(from, played)[group], app[group]);
+    const isSame = from && isDeepStrictEqual(corrected(from, this.#inForce, played)[group], app[group]);
     const mayLag = app.kv?.waits === false || (isSame && wasDown);
     for (let minutes = mayLag ? 30 : 0; minutes > 0; minutes -= 1)
       if (this.witness.whyNotAsDeclared(app)) await this.#world.advance(60);
@@ -227,14 +227,14 @@ class User {
 }
 
 /** A `StatefulGroup` cannot be moved within its stack, and a volume cannot shrink. */
-const corrected = (app: App, incidents: ReadonlySet<Incident>): App => {
+const corrected = (app: App, inForce: App | undefined, incidents: ReadonlySet<Incident>): App => {
   const sound = (group: Stateful | Web | undefined) => ({
     isProtected: false,
     hasWindow: false,
     ...(group?.image === IMAGES.bad && { image: IMAGES.new }),
   });
   const gib = incidents.has('a user enlarges the volumes') ? { gib: LARGER_GIB } : {};
-  const kv = { ...sound(app.kv), ...gib, isMoved: false };
+  const kv = { ...sound(app.kv), ...gib, isMoved: inForce?.kv?.isMoved ?? false };
   return { ...withWeb(withKv(app, kv), sound(app.web)), waitMinutes: 40 };
 };
 

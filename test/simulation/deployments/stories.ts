@@ -295,6 +295,10 @@ export const STORIES = {
     group: 'kv',
     steps: [created(kv('etcd')), created(kv('etcd', { inSecondStack: true }))],
   },
+  'a pet moves into a construct of another stack': {
+    group: 'kv',
+    steps: [created(kv('pet')), { app: kv('pet', { inSecondStack: true, isMoved: true }) }],
+  },
   'a moved group is rolled back': rolledBack(web(), web({ isMoved: true }), {
     beforeRollback: 'a user freezes',
   }),
