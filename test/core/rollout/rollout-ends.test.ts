@@ -135,6 +135,26 @@ const declared: fc.Arbitrary<Declared> = fc
     }),
   );
 
+const expectEnd = (spec: Declared, story: readonly { what: number; after: number }[], seed: number): void => {
+  const world = plannerWorld(seededShuffle(seed));
+  world.alarmsAre({ errors: 'OK' });
+  commit(world, spec);
+  world.settle();
+  commit(world, { ...spec, hash: configHash('v2') });
+  for (const [round, { what, after }] of story.entries()) {
+    world.run(after * SECOND);
+    HAPPENINGS[what]?.(world, latest.get(world) ?? spec, round);
+  }
+  calm(world);
+  for (let tries = 0; tries < 3; tries += 1) {
+    if (isHeld(world.group().rollout)) world.resume();
+    world.until((plan) => plan.converged || isHeld(plan.rollout), 6 * HOUR);
+  }
+  const { rollout } = world.group();
+  expect(world.converged(), world.lines.slice(-30).join('\n')).toBe(true);
+  expect(isRolling(rollout) || isHeld(rollout)).toBe(false);
+};
+
 describe('a rollout', () => {
   it(
     'always ends once the faults stop and a user resumes it when it is held',
@@ -148,31 +168,37 @@ describe('a rollout', () => {
           declared,
           fc.array(happening, { maxLength: 8 }),
           fc.integer({ min: 0, max: 99 }),
-          (spec, story, seed) => {
-            const world = plannerWorld(seededShuffle(seed));
-            world.alarmsAre({ errors: 'OK' });
-            commit(world, spec);
-            world.settle();
-            commit(world, { ...spec, hash: configHash('v2') });
-            for (const [round, { what, after }] of story.entries()) {
-              world.run(after * SECOND);
-              HAPPENINGS[what]?.(world, latest.get(world) ?? spec, round);
-            }
-            calm(world);
-            for (let tries = 0; tries < 3; tries += 1) {
-              if (isHeld(world.group().rollout)) world.resume();
-              world.until((plan) => plan.converged || isHeld(plan.rollout), 6 * HOUR);
-            }
-            const { rollout } = world.group();
-            expect(world.converged(), world.lines.slice(-30).join('\n')).toBe(true);
-            expect(isRolling(rollout) || isHeld(rollout)).toBe(false);
-          },
+          expectEnd,
         ),
         { numRuns: RUNS },
       );
     },
     Math.max(120_000, 100 * RUNS),
   );
+
+  it('ends after a new member that a user has named falls silent and gets a stand-in', () => {
+    const [release, kill, sicken, name, stopExecution] = [0, 4, 5, 6, 11];
+    const updating = {
+      maxUnavailable: count(0),
+      maxSurge: count(0),
+      healthTimeoutSeconds: 300,
+      onFailure: 'pause' as const,
+      durationSeconds: 45,
+    };
+    expectEnd(
+      { size: 3, pools: ZONES, hash: V1, repair: { graceSeconds: 300, launchFirst: false }, updating },
+      [
+        { what: release, after: 1 },
+        { what: stopExecution, after: 111 },
+        { what: sicken, after: 1 },
+        { what: kill, after: 63 },
+        { what: stopExecution, after: 237 },
+        { what: name, after: 168 },
+        { what: release, after: 195 },
+      ],
+      0,
+    );
+  });
 });
 
 /** Nothing is wrong any more. */

@@ -317,11 +317,20 @@ export const whys = (result: Plan): string =>
 
 export const reasonsFor = (result: Plan): readonly string[] => result.actions.map((action) => action.reason);
 
+/** A named member may have a stand-in while its health is unknown (docs/internals/protocol/replacement.md#silent-members). */
+export const standInsForNamed = (
+  members: readonly InstanceRecord[],
+  { destroying = [] }: Partial<GroupRecord>,
+): number =>
+  members.filter(
+    ({ id, health }) => health === 'unknown' && destroying.some(({ instance }) => instance === id),
+  ).length;
+
 /** Stand-ins beyond the ceiling: one for each failing member of a single zone in which two have failed, and one for each named silent member. */
 export const standInsForFailing = (
   size: number,
   members: readonly InstanceRecord[],
-  { destroying = [] }: Partial<GroupRecord> = {},
+  group: Partial<GroupRecord> = {},
 ): number => {
   const isFailing = ({ health, state, goneAt }: InstanceRecord) =>
     goneAt === undefined && (health !== 'healthy' || state === 'stopped');
@@ -331,10 +340,7 @@ export const standInsForFailing = (
       ? 0
       : inZone(zone).filter(isFailing).length,
   );
-  const named = members.filter(
-    ({ id, health }) => health === 'unknown' && destroying.some(({ instance }) => instance === id),
-  );
-  return Math.min(size, Math.max(0, ...perZone)) + named.length;
+  return Math.min(size, Math.max(0, ...perZone)) + standInsForNamed(members, group);
 };
 
 /** Counts the members that are live and were found unhealthy or stopped, or that were never healthy. Each may get a stand-in. */

@@ -32,6 +32,7 @@ import {
   NOON,
   revisionOf,
   standInsForFailing,
+  standInsForNamed,
 } from './planner-samples.js';
 import { plannerVolumes, withVolumes } from './planner-volumes.js';
 import { warmAfter } from './planner-warm.js';
@@ -192,8 +193,10 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     const spares = standIn
       ? 0
       : records.filter((it) => it.standIn && isLive(it.state) && it.zone !== zone).length;
+    const live = records.filter((it) => it.goneAt === undefined && isLive(it.state));
     const most =
       limits.atMost +
+      (slot === undefined ? standInsForNamed(live, group) : 0) +
       Math.max(
         Math.min(counts.declared, Math.max(failed, spares)),
         standInsForFailing(counts.declared, there),
