@@ -38,6 +38,7 @@ import { plannerVolumes, withVolumes } from './planner-volumes.js';
 import { warmAfter } from './planner-warm.js';
 
 const MOST_STEPS = 20_000;
+const SILENT_AFTER_MS = 600_000;
 
 /** A world with one group: it boots, fails and loses machines, applies plans, and checks the limits at every step. */
 export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) => {
@@ -193,10 +194,12 @@ export const plannerWorld = (shuffle: <T>(items: readonly T[]) => readonly T[]) 
     const spares = standIn
       ? 0
       : records.filter((it) => it.standIn && isLive(it.state) && it.zone !== zone).length;
-    const live = records.filter((it) => it.goneAt === undefined && isLive(it.state));
+    const unchanged = records.filter(
+      (it) => it.goneAt === undefined && isLive(it.state) && now >= it.healthSince + SILENT_AFTER_MS,
+    );
     const most =
       limits.atMost +
-      (slot === undefined ? standInsForNamed(live, group) : 0) +
+      (slot === undefined ? standInsForNamed(unchanged, group) : 0) +
       Math.max(
         Math.min(counts.declared, Math.max(failed, spares)),
         standInsForFailing(counts.declared, there),
