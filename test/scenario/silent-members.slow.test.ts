@@ -50,6 +50,40 @@ describe('two silent members', () => {
     OPTIONS,
   );
 
+  scenario(
+    'named cattle stay while their stand-ins fail, and a report ends the wait',
+    async (world) => {
+      const spec = spreadCattle(ID, 3, { flavor: HTTP, properties: { Repair: { LaunchFirst: false } } });
+      const { silent, left } = await silence(world, spec);
+      const original = world.members(ID).map(({ id }) => id);
+      await name(world, silent);
+      const failed = new Set<string>();
+      for (let seconds = 0; seconds < 1_200; seconds += 10) {
+        for (const { id, state } of world.members(ID))
+          if (state === 'running' && !original.includes(id) && !failed.has(id)) {
+            await world.software().kill(id);
+            failed.add(id);
+          }
+        await world.advance(10);
+        expect(world.members(ID).length).toBeLessThanOrEqual(original.length + silent.length);
+      }
+      expect(failed.size).toBeGreaterThan(0);
+      expect(left()).toBe(2);
+      for (const Instance of silent)
+        await world.api('Group.SetInstanceHealth', {
+          ID,
+          Instance,
+          HealthStatus: 'Unhealthy',
+          Reason: 'silent',
+          ShouldRespectGracePeriod: false,
+        });
+      await world.until('both are terminated', () => left() === 0, 60);
+      await world.settle(ID, 3_600);
+    },
+    // Each named silent member gets a stand-in despite `LaunchFirst: false`, so the story checks its own limit.
+    { ...OPTIONS, except: { ceilings: true } },
+  );
+
   for (const how of ['named', 'evacuated'])
     scenario(
       `${how} pets are terminated one at a time, each after the previous successor is healthy`,
