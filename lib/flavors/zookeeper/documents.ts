@@ -29,6 +29,8 @@ export const BOOT: readonly string[] = [
   shellFile(import.meta.url, './boot.sh'),
 ]
   .map(withoutComments)
+  // Only the health check calls this function, and user data has little room.
+  .map((part) => part.replace(/^tell_ends\(\) \{\n.*?^\}\n/ms, ''))
   .map(withoutIndentation);
 
 const Path = { description: "Path of the ensemble's parameters", pattern: PATH_PATTERN };
