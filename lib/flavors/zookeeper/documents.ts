@@ -30,7 +30,7 @@ export const BOOT: readonly string[] = [
 ]
   .map(withoutComments)
   // Only the health check calls this function, and user data has little room.
-  .map((part) => part.replace(/^tell_ends\(\) \{\n.*?^\}\n/ms, ''))
+  .map((part) => part.replace(/^tell_ends\(\) \{\n(?: .*\n)+\}\n/m, ''))
   .map(withoutIndentation);
 
 const Path = { description: "Path of the ensemble's parameters", pattern: PATH_PATTERN };
