@@ -10,7 +10,7 @@ describe.skipIf(!hasTools)('the retention of WAL', () => {
   const TAGGED = { tags: { holdfast_keeps_wal: true } };
 
   /** The cluster has the week already, on a volume of 20,000 MiB that is half full. Returns its configuration afterwards. */
-  const configAfter = (slotLimit: number, xmins = 0, members: object[] = [TAGGED]) => {
+  const configAfter = (slotLimit: number, xmins = 0, members: object[] = [TAGGED], freeSlots = 8) => {
     const config = { member_slots_ttl: '7d', holdfast_member_slots_ttl: '7d' };
     const { stdout, stderr } = runFunctions(
       source,
@@ -18,6 +18,7 @@ describe.skipIf(!hasTools)('the retention of WAL', () => {
         case $* in
           *max_wal_size*) echo 2500 ;;
           *max_slot_wal_keep_size*) echo ${slotLimit} ;;
+          *max_replication_slots*) echo ${freeSlots} ;;
           *pg_replication_slots*) echo ${xmins} ;;
         esac
       }
@@ -50,6 +51,9 @@ describe.skipIf(!hasTools)('the retention of WAL', () => {
 
   it("is Patroni's default while such a slot holds back vacuum", () =>
     expect(retention(5_000, 1)).toBeNull());
+
+  it("is Patroni's default while no slot is free for a new member", () =>
+    expect(configAfter(5_000, 0, [TAGGED], 0).member_slots_ttl).toBeNull());
 });
 
 describe.skipIf(!hasTools)('a replica that does not stream', () => {
