@@ -208,6 +208,17 @@ describe("a pet's disk", () => {
     expect([idsOf(world, ID), await commandsIn(world, 180)]).toEqual([[id], 0]);
   });
 
+  story('is stored for only 50 of many pets, and the others cause no pass', async (world) => {
+    const names = Array.from({ length: 52 }, (_, n) => `pet-${n}`);
+    for (const id of await converge(world, pets(ID, names, CHECKED)))
+      world.software().setDisk(id, 'nearly-full');
+    await world.advance(180);
+    const since = world.now();
+    await world.advance(180);
+    expect(Object.keys((await world.record(ID)).status.diskFaults ?? {})).toHaveLength(50);
+    expect([await problems(world), world.ec2Calls(['reconcile'], since)]).toEqual([['disk nearly full'], []]);
+  });
+
   story('is not reported for cattle, which cause no pass either', async (world) => {
     const [id = ''] = await converge(world, cattle(ID, 1, CHECKED));
     await world.advance(120);

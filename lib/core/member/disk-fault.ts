@@ -17,6 +17,9 @@ export interface DiskFault {
   readonly silentSince?: Instant;
 }
 
+/** A group's status names this many nearly full disks. Those of 1,000 pets would take the room of all its texts. */
+export const MAX_NEARLY_FULL = 50;
+
 /** A successor would get the same volume and fail in the same way. */
 export const isFullVolume = (fault: DiskFault | undefined): boolean =>
   fault?.state === 'full' && fault.volume !== undefined;

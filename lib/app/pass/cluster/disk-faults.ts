@@ -1,6 +1,6 @@
 import { deleteCommand, type OldData, oldDataText } from '../../../core/cluster/old-data.js';
 import type { GroupStatus } from '../../../core/group/group-status.js';
-import { diskDigest } from '../../../core/member/disk-fault.js';
+import { diskDigest, MAX_NEARLY_FULL } from '../../../core/member/disk-fault.js';
 import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
 import { watchesDisks } from '../../../core/volumes/watches-disks.js';
 import { asksNodes } from '../../health/ask-flavor.js';
@@ -46,8 +46,12 @@ const publishOldData = async (
 
 /** For the sweep, which wakes the group when a member reports something else. */
 export const diskStatus = ({ records }: PassState): Pick<GroupStatus, 'diskFaults'> => {
-  const faults = records
-    .filter(isPresent)
+  const present = records.filter(isPresent);
+  const omitted = new Set(
+    present.filter((it) => it.diskFault?.state === 'nearly-full').slice(MAX_NEARLY_FULL),
+  );
+  const faults = present
+    .filter((it) => !omitted.has(it))
     .flatMap(({ id, diskFault }) => (diskFault ? [[id, diskDigest(diskFault)] as const] : []));
   return faults.length === 0 ? {} : { diskFaults: Object.fromEntries(faults) };
 };
