@@ -114,6 +114,27 @@ describe('two silent members', () => {
     OPTIONS,
   );
 
+  scenario(
+    'named cattle with LaunchFirst: false do not wait for the stand-ins of their failing zone',
+    async (world) => {
+      await world.commit(licensed(5));
+      await world.settle(ID);
+      const [silent = []] = ['subnet-1', 'subnet-2']
+        .map((subnet) => world.members(ID).flatMap((it) => (it.subnet === subnet ? it.id : [])))
+        .filter(({ length }) => length === 2);
+      world.faults.add({ kind: 'slow-boot', ms: 3_600_000 });
+      for (const id of silent) world.software().cutOff(id);
+      await world.advance(840);
+      await name(world, silent);
+      await world.until(
+        'the first termination',
+        () => silent.some((id) => !idsOf(world, ID).includes(id)),
+        240,
+      );
+    },
+    OPTIONS,
+  );
+
   for (const [size, count] of [
     [1, 1],
     [2, 1],
