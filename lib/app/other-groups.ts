@@ -1,14 +1,15 @@
 import type { GroupId } from '../core/base/ids.js';
 import { mapInFlight } from '../core/base/in-flight.js';
-import type { VoterGroup } from '../core/cluster/shared-cluster.js';
+import { hasJoined, placesKept, type VoterGroup } from '../core/cluster/shared-cluster.js';
 import type { Revision } from '../core/spec/group-spec.js';
 import type { GroupSummary } from '../ports/group-store.js';
-import { foundingPath } from './health/ended-cluster.js';
+import { ifAnswered } from './commit/unoffered-zones.js';
+import { foundingPath, oldMembers } from './health/ended-cluster.js';
 import { loadRevision } from './load-revision.js';
 import type { Runtime } from './runtime.js';
 import { unlessDamaged } from './unless-damaged.js';
 
-type Reading = Pick<Runtime, 'flavors' | 'parser' | 'stack' | 'store'>;
+type Reading = Pick<Runtime, 'flavors' | 'instances' | 'parser' | 'stack' | 'store' | 'volumes'>;
 
 const READ_AT_ONCE = 16;
 
@@ -36,24 +37,44 @@ const revisionOf = async (runtime: Reading, { id, watch, revision, status }: Gro
 
 /**
  * The other groups of voters that name this group's cluster, also unwatched ones and those that are being destroyed. The table decides,
- * because the member list is missing or partial without a quorum.
+ * because the member list is missing or partial without a quorum. An abandoned group is omitted, unless EC2 cannot be asked.
+ * @param others the result of `otherRevisions`, if the caller has it.
  */
 export const otherVoterGroups = async (
   runtime: Reading,
   revision: Revision,
+  others?: readonly Revision[],
 ): Promise<readonly VoterGroup[]> => {
   const path = foundingPath(runtime, revision);
   if (path === undefined) return [];
   const found: VoterGroup[] = [];
-  for (const theirs of await otherRevisions(runtime, [revision.spec.id])) {
+  for (const theirs of others ?? (await otherRevisions(runtime, [revision.spec.id]))) {
     if (foundingPath(runtime, theirs) !== path) continue;
     // The list is eventually consistent.
     const group = await unlessDamaged(runtime.store.read(theirs.spec.id));
     if (group === undefined || group.watch === 'destroyed') continue;
     const records = (await unlessDamaged(runtime.store.instances(group.id))) ?? [];
-    found.push({ group, revision: theirs, records });
+    const other = { group, revision: theirs, records };
+    if (!(await ifAnswered(isAbandoned(runtime, other)))) found.push(other);
   }
   return found;
+};
+
+/** An unwatched group has neither instances nor volumes with data. Its record outlasts both, as after a rename, so their tags decide. */
+export const isAbandoned = async (runtime: Reading, other: VoterGroup): Promise<boolean> => {
+  const { group } = other;
+  if (group.watch !== 'free' || (await runtime.instances.candidates([group.id])).length > 0) return false;
+  if (placesKept(other) === 0) return true;
+  const tagged = new Set((await runtime.volumes.kept(group.id, 'any')).map(({ id }) => id));
+  const volumes = (group.volumes ?? []).filter(({ id }) => tagged.has(id));
+  return placesKept({ ...other, group: { ...group, volumes } }) === 0;
+};
+
+/** Whether the group's members are in the member list, or can enter it. A copy that needs `Join` and lacks it only waits. */
+export const mayBeListed = (runtime: Pick<Runtime, 'flavors'>, voters: VoterGroup): boolean => {
+  const { spec } = voters.revision;
+  const needsJoin = runtime.flavors.find(spec.flavor.plugin)?.sharing?.(spec.flavor.properties)?.needsJoin;
+  return !needsJoin || oldMembers(runtime, spec).length > 0 || hasJoined(voters);
 };
 
 /** Groups of different software may name one `Cluster` by mistake, and share no member list. */

@@ -1,5 +1,8 @@
+import { CreateTagsCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
 import { addThing } from '../../lib/local/account/account.js';
+import { refusal } from '../../lib/local/ec2/errors.js';
+import { completed } from '../support/completed.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
 import { addressesOf, converge, destroy, inShop } from '../support/scenario/scenario-destroys.js';
@@ -79,6 +82,46 @@ describe('the destroy of the last group of a cluster', () => {
   });
 });
 
+describe('a cluster whose group was renamed', () => {
+  const [before, after] = [
+    inShop('a', 'etcd', OWN, { volumes: true }),
+    inShop('b', 'etcd', OWN, { volumes: true, Encryption: 'required' }),
+  ];
+  /** Follows docs/tasks/git.md#rename-a-group up to the commit. */
+  const retag = async (world: World) => {
+    const members = await converge(world, before);
+    await world.advance(120);
+    await world.api('Group.Unwatch', { ID: 'a' });
+    await world.advance(60);
+    const { volumes = [] } = await world.record('a');
+    const Resources = [...members, ...volumes.map(({ id }) => id)];
+    const command = new CreateTagsCommand({ Resources, Tags: [{ Key: 'infrakit.group', Value: 'b' }] });
+    await completed(world.clock, () => world.cloud.clients('user').ec2.send(command));
+    await world.advance(60);
+  };
+
+  story('is not warned of its old ID', async (world) => {
+    await retag(world);
+    const { Plan } = await world.api('Group.CommitGroup', { Spec: after, Pretend: true });
+    expect(Plan).not.toContain('cannot join');
+    await converge(world, after);
+    const { Warnings, KeepsParameters } = await world.api('Group.Destroy', { ID: 'b', Pretend: true });
+    expect([Warnings, KeepsParameters]).toEqual([undefined, undefined]);
+  });
+
+  story('loses its CA with the new group, also if EC2 fails meanwhile', async (world) => {
+    await retag(world);
+    await converge(world, after);
+    const until = world.now() + 240_000;
+    world.before(({ operation, input }) => {
+      if (operation === 'DescribeVolumes' && JSON.stringify(input).includes('["a"]') && world.now() < until)
+        throw refusal('UnauthorizedOperation', 'You are not authorized to perform this operation.');
+    });
+    await destroy(world, 'b');
+    expect(await parametersOf(world, 'shop')).not.toHaveProperty(['ids/ca.key']);
+  });
+});
+
 describe('a group that waits while a cluster without a healthy member is destroyed', () => {
   const founds = (title: string, before: (world: World) => Promise<unknown>) =>
     story(`founds a new one if ${title}`, async (world) => {
@@ -119,7 +162,7 @@ describe('a destroy that waits for a network interface', () => {
     world.faults.add({ kind: 'slow-shutdown', ms: 600_000 });
     await world.api('Group.Destroy', { ID });
     await world.advance(180);
-    expect(await parametersOf(world, 'shop')).toEqual({});
+    expect(await parametersOf(world, 'shop')).not.toHaveProperty(['ids/ca.key']);
     expect((await world.record(ID)).watch).toBe('destroying');
   };
 
@@ -186,6 +229,16 @@ describe('a cluster that is created again', () => {
 });
 
 describe("the plan of a group that names another group's Cluster", () => {
+  story('lists the groups no more often for five new clusters than for one', async (world) => {
+    const queries = async (...ids: string[]) => {
+      const Specs = ids.map((id) => inShop(id, 'swarm/manager', 1, { flavor: { Cluster: id } }));
+      const since = world.seen.length;
+      await world.api('Group.CommitGroups', { Specs, Pretend: true });
+      return world.seen.slice(since).filter(({ operation }) => operation === 'Query').length;
+    };
+    expect(await queries('a', 'b', 'c', 'd', 'e')).toBe(await queries('f'));
+  });
+
   story('warns if its members cannot join, and only then', async (world) => {
     const warnings = async (...Specs: ReturnType<typeof inShop>[]) => {
       const { Groups } = await world.api('Group.CommitGroups', { Specs, Pretend: true });

@@ -8,7 +8,7 @@ import type { Result } from '../api-types.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import { clusterPlace, foundingPath, oldMembers } from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
-import { otherRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
+import { mayBeListed, otherRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
 import type { Runtime } from '../runtime.js';
 
 type Effects = Pick<Result<'Group.Destroy'>, 'Warnings' | 'RisksQuorum' | 'KeepsParameters'>;
@@ -23,15 +23,14 @@ export const destroyEffects = async (
   const path = foundingPath(runtime, revision);
   if (path === undefined) return {};
   const own = { group, revision, records: await runtime.store.instances(group.id) };
-  const others: VoterGroup[] = [];
-  for (const other of await otherVoterGroups(runtime, revision))
-    if (!(await isAbandoned(runtime, other))) others.push(other);
+  const revisions = await otherRevisions(runtime, [group.id]);
+  const others = await otherVoterGroups(runtime, revision, revisions);
   const stays = (it: VoterGroup) => it.group.watch !== 'destroying' && !together.includes(it.group.id);
   const partners = others.filter((it) => runSameSoftware(runtime, revision, it.revision));
-  const staying = partners.filter((it) => stays(it) && isVoting(runtime, it));
+  const staying = partners.filter((it) => stays(it) && listedOf(it) > 0 && mayBeListed(runtime, it));
   const risk = quorumRisk(runtime, own, [own, ...partners.filter((it) => !stays(it))], staying);
   const continues = staying.some(hasJoined);
-  const dependents = (await otherRevisions(runtime, [group.id])).filter(
+  const dependents = revisions.filter(
     (it) =>
       !together.includes(it.spec.id) &&
       foundingPath(runtime, it) !== path &&
@@ -47,20 +46,6 @@ export const destroyEffects = async (
     ...(risk !== undefined && { RisksQuorum: true }),
     ...(keeps && { KeepsParameters: true }),
   };
-};
-
-/** The record of an unwatched group outlasts its instances, as after a move to another group. */
-const isAbandoned = async ({ instances }: Runtime, other: VoterGroup): Promise<boolean> =>
-  other.group.watch === 'free' &&
-  placesKept(other) === 0 &&
-  (await instances.candidates([other.group.id])).length === 0;
-
-/** The group has voters, or members that are about to vote. */
-const isVoting = (runtime: Runtime, voters: VoterGroup): boolean => {
-  const { plugin, properties } = voters.revision.spec.flavor;
-  const needsJoin = runtime.flavors.find(plugin)?.sharing?.(properties)?.needsJoin;
-  const canJoin = !needsJoin || oldMembers(runtime, voters.revision.spec).length > 0;
-  return listedOf(voters) > 0 && (canJoin || hasJoined(voters));
 };
 
 /** An unwatched group has only the status of its last pass. */

@@ -1,6 +1,6 @@
 import type { Revision } from '../../core/spec/group-spec.js';
 import { foundingPath, oldMembers } from '../health/ended-cluster.js';
-import { otherVoterGroups, runSameSoftware } from '../other-groups.js';
+import { otherRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
 import type { Runtime } from '../runtime.js';
 import type { Proposal } from './propose-commit.js';
 
@@ -10,9 +10,17 @@ export const warnCannotJoin = async (
   proposals: readonly Proposal[],
 ): Promise<readonly Proposal[]> => {
   const planned = proposals.map(({ revision }) => revision);
+  const entering = new Set(proposals.filter((it) => entersCluster(runtime, it)));
+  if (entering.size === 0) return proposals;
+  const others = await otherRevisions(
+    runtime,
+    planned.map(({ spec }) => spec.id),
+  );
   const warned: Proposal[] = [];
   for (const proposal of proposals) {
-    const warning = await warningOf(runtime, proposal, planned);
+    const warning = entering.has(proposal)
+      ? await warningOf(runtime, proposal.revision, planned, others)
+      : undefined;
     warned.push(
       warning === undefined
         ? proposal
@@ -22,22 +30,27 @@ export const warnCannotJoin = async (
   return warned;
 };
 
-const warningOf = async (
-  runtime: Runtime,
-  { record, current, revision }: Proposal,
-  planned: readonly Revision[],
-): Promise<string | undefined> => {
+const entersCluster = (runtime: Runtime, { record, current, revision }: Proposal): boolean => {
   const path = foundingPath(runtime, revision);
   const was = current && record?.watch !== 'destroyed' ? foundingPath(runtime, current) : undefined;
-  if (path === undefined || path === was) return undefined;
-  const stored = (await otherVoterGroups(runtime, revision)).flatMap(({ group, revision: theirs }) =>
-    group.watch === 'destroying' || planned.some(({ spec }) => spec.id === group.id) ? [] : theirs,
+  return path !== undefined && path !== was;
+};
+
+const warningOf = async (
+  runtime: Runtime,
+  revision: Revision,
+  planned: readonly Revision[],
+  others: readonly Revision[],
+): Promise<string | undefined> => {
+  const path = foundingPath(runtime, revision);
+  const stored = (await otherVoterGroups(runtime, revision, others)).flatMap((it) =>
+    it.group.watch === 'destroying' ? [] : it.revision,
   );
   const together = planned.filter((it) => it !== revision && foundingPath(runtime, it) === path);
   for (const other of [...stored, ...together]) {
     const why = whyApart(runtime, revision, other);
     if (why !== undefined)
-      return `group "${other.spec.id}" already has the cluster "${path.split('/').at(-1)}", and the members of this group cannot join it: ${why}`;
+      return `group "${other.spec.id}" already has the cluster "${path?.split('/').at(-1)}", and the members of this group cannot join it: ${why}`;
   }
   return undefined;
 };

@@ -1,10 +1,10 @@
 /** The effects of a destroy on its cluster's parameters (docs/internals/protocol/clusters.md#destroys). */
 
 import type { Instant } from '../../../core/base/ids.js';
-import { hasJoined, placesKept, type VoterGroup } from '../../../core/cluster/shared-cluster.js';
+import { hasJoined, type VoterGroup } from '../../../core/cluster/shared-cluster.js';
 import { isPresent } from '../../../core/member/instance.js';
 import { foundingPath, isAnyAlive, oldMembers } from '../../health/ended-cluster.js';
-import { otherVoterGroups } from '../../other-groups.js';
+import { isAbandoned, otherVoterGroups } from '../../other-groups.js';
 import type { PassState } from '../pass-state.js';
 
 /**
@@ -34,8 +34,8 @@ export const leaveCluster = async (state: PassState, endedAt: Instant): Promise<
 const isInCluster = async ({ runtime }: PassState, other: VoterGroup): Promise<boolean> => {
   const { group, revision, records } = other;
   if (group.watch === 'destroying') return records.some(isPresent);
-  if (placesKept(other) > 0) return true;
-  if (group.watch !== 'watched') return (await runtime.instances.candidates([group.id])).length > 0;
+  // If EC2 cannot be asked, this throws and the destroy tries again.
+  if (group.watch !== 'watched') return !(await isAbandoned(runtime, other));
   return hasJoined(other) || (oldMembers(runtime, revision.spec).length > 0 && records.some(isPresent));
 };
 
