@@ -81,6 +81,43 @@ describe('the destroy of one of two groups of voters', () => {
     expect(drainers.filter((id) => originals.includes(id))).toEqual([]);
   });
 
+  /** Starts a group whose members stay without a vote. The models would let them join even without `Join`. */
+  const startWithoutVote = async (world: World, spec: ReturnType<typeof inShop>) => {
+    world.faults.add({ kind: 'slow-join', ms: 3_600_000 });
+    await world.commit(spec);
+    await world.advance(120);
+  };
+
+  story('does not wait for a copy that cannot join', async (world) => {
+    await converge(world, inShop('b', 'etcd', [20, 21, 22]));
+    await startWithoutVote(world, inShop('copy', 'etcd', [30]));
+    expect(await destroy(world, 'b')).toBeLessThan(END_MINUTES + 1);
+  });
+
+  story('leaves the cluster at Join its quorum while another group has not joined yet', async (world) => {
+    const flavor = { Join: addressesOf([20]) };
+    await converge(
+      world,
+      inShop('a', 'etcd', [20], { flavor: { Cluster: 'old' }, Encryption: 'none' }),
+      inShop('b', 'etcd', [30, 31, 32], { flavor }),
+    );
+    await startWithoutVote(world, inShop('next', 'etcd', [40], { flavor }));
+    await destroy(world, 'b');
+    expect(clusterOf(world, 'etcd').decides).toBe(true);
+  });
+
+  story('removes the members of a group whose Join names only members that are gone', async (world) => {
+    await converge(
+      world,
+      inShop('old', 'etcd', [20], { Encryption: 'none' }),
+      inShop('b', 'etcd', [30, 31, 32], { flavor: { Join: addressesOf([20]) } }),
+    );
+    await destroy(world, 'old');
+    await converge(world, inShop('a', 'etcd', [40], { flavor: { Join: addressesOf([30, 31, 32]) } }));
+    await destroy(world, 'b');
+    expectOnlyA(world);
+  });
+
   const beside = (title: string, before: (world: World) => unknown) =>
     story(`keeps the quorum ${title}`, async (world) => {
       await converge(world, managers('a', 1), managers('b', 3));
@@ -147,11 +184,17 @@ describe('a destroy whose voters cannot be removed', () => {
 });
 
 describe('the destroy of voters with volumes', () => {
-  const onVolumes = (id: string, hosts: readonly number[]) => inShop(id, 'etcd', hosts, { volumes: true });
-  const [A, B] = [onVolumes('a', [20]), onVolumes('b', [31, 32])];
+  const [A, B] = [
+    inShop('a', 'etcd', [20], {
+      volumes: true,
+      flavor: { Join: addressesOf([31, 32]) },
+      Encryption: 'required',
+    }),
+    inShop('b', 'etcd', [31, 32], { volumes: true }),
+  ];
 
   story('keeps them listed, so that both groups return as the same cluster', async (world) => {
-    await converge(world, A, B);
+    await converge(world, B, A);
     await world.advance(120);
     const { id, members } = clusterOf(world, 'etcd');
     await destroy(world, 'b');
@@ -166,7 +209,7 @@ describe('the destroy of voters with volumes', () => {
   });
 
   story('warns of the quorum: a terminal asks, and a script continues', async (world) => {
-    await converge(world, A, B);
+    await converge(world, B, A);
     const warning =
       'destroying b can take the quorum from a: 1 of 3 voters would be healthy, because members with Volumes stay in the member list. Shrink b or grow a first';
     expect(await plan(world, 'b')).toEqual([warning]);
