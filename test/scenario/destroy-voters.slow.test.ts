@@ -1,6 +1,8 @@
 import { describe, expect } from 'vitest';
+import { ssmClusterParameters } from '../../lib/aws/ssm-cluster-parameters.js';
 import { addThing } from '../../lib/local/account/account.js';
 import { holdfast } from '../advice/operator.js';
+import { completed } from '../support/completed.js';
 import { postgresGroup } from '../support/postgres-group.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { clusterOf, idsOf, instancesIn } from '../support/scenario/scenario-clusters.js';
@@ -62,13 +64,15 @@ describe('the destroy of one of two groups of voters', () => {
     await converge(world, inShop('a', 'zookeeper', hosts));
     await addThing(world.cloud, 'subnets', 'subnet-9', { vpc: 'vpc-9', cidr: '10.0.1.0/24' });
     const run = { SubnetId: 'subnet-9', InstanceType: 't3.medium' };
-    await world.commit(
+    // The destroy of an earlier copy by 0.10.0 has deleted the cluster's ID, so this copy founds an ensemble of its own.
+    await completed(world.clock, () =>
+      ssmClusterParameters(world.cloud.clients('user').ssm).unfound('/holdfast/holdfast-a/shop'),
+    );
+    await converge(
+      world,
       pets('b', addressesOf(hosts), { plugin: 'zookeeper', flavor: { Cluster: 'shop' }, run }),
     );
-    await world.until(
-      'the copy',
-      () => world.members('b').filter((it) => it.state === 'running').length === 3,
-    );
+    expect(world.software().clusters()).toHaveLength(2);
     // The model of ZooKeeper knows no networks, so the commands show what the destroy does.
     const drainers: string[] = [];
     world.before(({ operation, input }) => {
