@@ -21,12 +21,15 @@ const ADDRESSES = ['10.0.1.40', '10.0.2.40', '10.0.3.40'];
 const Backup = { Every: '1d', Keep: 2, Bucket: 'shop-backups' };
 const DENIED: FaultRule = { kind: 'deny', operation: 'RegisterTargets' };
 
+const isInitial = ({ state }: { readonly state: string }) => state === 'initial';
+
 const databaseIn = (world: World, size: number) => {
   const { elb } = world.cloud;
   const leader = () => world.software().replication.sets().at(-1)?.leader ?? '';
-  const { registrationMs } = AWS_TIMINGS;
-  const configure = (more: { attached?: boolean; zones?: readonly string[] } = {}) =>
-    elb.createTargetGroup({ name: 'writes', deregistrationDelaySeconds: 10, registrationMs, ...more });
+  // The first check has one time for both results, so that no promoted replica returns to `initial`.
+  const timing = { registrationMs: AWS_TIMINGS.registrationMs, healthyAfterMs: 0 };
+  const configure = (more: { attached?: boolean; zones?: readonly string[]; registrationMs?: number } = {}) =>
+    elb.createTargetGroup({ name: 'writes', deregistrationDelaySeconds: 10, ...timing, ...more });
   const arn = configure();
   const targets = () => {
     for (const { id } of elb.targets(arn)) elb.setTarget(arn, id, id === leader() ? undefined : 'HTTP 503');
@@ -77,6 +80,28 @@ describe('a rollout', () => {
       1_200,
     );
     expect([...seen]).toEqual(['healthy']);
+  });
+
+  for (const [key, value] of Object.entries({ Duration: '3m', Count: 19 }))
+    story(`spends a member's ${key} while its target is registered`, 2, async (world, db) => {
+      await converge(world, db.spec());
+      await world.commit(db.spec(NEW, { Updating: { [key]: value, HealthTimeout: '3m' } }));
+      await world.until('a registration', () => world.cloud.elb.targets(db.arn).some(isInitial), 300);
+      await world.advance(170);
+      expect([running(world, OLD).length, (await world.view(ID)).State?.Problems]).toEqual([1, []]);
+      await world.until('the handover', () => running(world, OLD).length === 0, 120);
+    });
+
+  story('reports a target that is never checked, and keeps the leader', 2, async (world, db) => {
+    await converge(world, db.spec());
+    await world.advance(1_500);
+    const leader = db.leader();
+    db.configure({ registrationMs: 1_500_000 });
+    await world.commit(db.spec(NEW, { Updating: { HealthTimeout: '5m' } }));
+    await world.advance(900);
+    expect(await db.status()).toMatch(/no verdict after HealthTimeout.* writes, initial/);
+    await world.advance(600);
+    expect([db.leader(), firingAlarms(world).length > 0]).toEqual([leader, true]);
   });
 
   story('waits at its first replica while registrations are denied', 3, async (world, db) => {

@@ -1,5 +1,5 @@
 import type { InstanceId } from '../../core/base/ids.js';
-import { type HealthReport, type InstanceRecord, wasHealthy } from '../../core/member/instance.js';
+import type { HealthReport, InstanceRecord } from '../../core/member/instance.js';
 import { overruled } from '../../core/member/reported.js';
 import { targetGroupName } from '../../core/text/target-group-name.js';
 import type { TargetGroupSight, TargetGroupSights } from './read-target-groups.js';
@@ -42,15 +42,20 @@ export const withTargets = (
  * data with or without the load balancer. Nothing waits for a target group that cannot check the member.
  */
 export const withFirstCheck = (own: HealthReport, record: InstanceRecord, targets: Targets): HealthReport => {
-  if (own.health !== 'healthy' || wasHealthy(record)) return own;
-  const isProving = record.proving !== undefined;
-  const isAwaited = ([arn, sight]: readonly [string, TargetGroupSight]): boolean => {
-    if (sight.kind !== 'read') return isProving && sight.kind === 'unreadable';
+  if (own.health !== 'healthy' || record.everHealthy || record.checks?.health === 'healthy') return own;
+  const stageIn = ([arn, sight]: readonly [string, TargetGroupSight]) => {
+    if (sight.kind !== 'read') return sight.kind === 'unreadable' ? 'blocked' : 'done';
     const { state } = sight.health.get(record.id) ?? ABSENT;
-    if (state !== 'absent' && state !== 'draining') return state === 'initial';
-    return isProving || targets.registered.why(arn, record.id) === undefined;
+    if (state !== 'absent' && state !== 'draining') return state === 'initial' ? 'registered' : 'done';
+    return targets.registered.why(arn, record.id) === undefined ? 'registered' : 'blocked';
   };
-  return withTargets(own, record, { ...targets, sights: new Map([...targets.sights].filter(isAwaited)) });
+  const reportAt = (stage: ReturnType<typeof stageIn>) => {
+    const sights = new Map([...targets.sights].filter((it) => stageIn(it) === stage));
+    return sights.size === 0 ? undefined : withTargets(own, record, { ...targets, sights });
+  };
+  const [blocked, registered] = [reportAt('blocked'), reportAt('registered')];
+  if (blocked !== undefined && record.proving !== undefined) return blocked;
+  return registered === undefined ? own : { ...registered, awaitsTarget: true };
 };
 
 const targetGroupReport = (

@@ -96,11 +96,13 @@ const nextAge = (checkedAge: number, boot: ExpectedBoot | undefined): number => 
   return checkedAge * (boot.isGuess ? 1.5 : 1.1);
 };
 
-/** The wait for an instance that is healthy, but not yet for long enough or for enough checks. */
+/** The wait for an instance that is healthy, but not yet for long enough or for enough checks. A long wait for its target backs off. */
 const proofWait = ({ checks }: Unproved, updating: Updating, now: Instant): number => {
   if (checks === undefined || isProved(checks, updating)) return 0;
   const counted = checks.at + CHECK_INTERVAL_MS - now;
-  const lasting = (updating.durationSeconds ?? 0) * 1000 - (now - (checks.healthySince ?? now));
+  const healthyMs = now - (checks.healthySince ?? now);
+  const lasting = (updating.durationSeconds ?? 0) * 1000 - healthyMs;
   const sixth = ((updating.durationSeconds ?? 0) * 1000) / 6;
-  return Math.max(counted, Math.min(lasting, sixth));
+  const backedOff = checks.health === 'healthy' ? counted : checks.at + healthyMs / 20 - now;
+  return Math.max(counted, backedOff, Math.min(lasting, sixth));
 };

@@ -17,14 +17,17 @@ export const CHECK_INTERVAL_MS = 10_000;
 
 /**
  * Adds a report to a new instance's checks, and returns the same object when the report does not count. An unanswered check says
- * nothing about the instance: it neither ends a healthy streak nor counts as a failure.
+ * nothing about the instance: it neither ends a healthy streak nor counts as a failure. The streak begins while a leader's load
+ * balancer registers the member, so that the two waits do not add up.
  */
 export const afterCheck = (
   before: HealthChecks | undefined,
   report: HealthReport,
   now: Instant,
 ): HealthChecks => {
-  const { health, reason, unanswered, unreached, ownCheck, failedCall } = report;
+  const { health, reason, unreached, ownCheck, failedCall } = report;
+  const awaitsTarget = health === 'unknown' && report.awaitsTarget;
+  const unanswered = report.unanswered && !awaitsTarget;
   const initializing = initializingAfter(before?.initializing, report, now);
   const isStreak = before !== undefined && before.healthy > 0 && now - before.at <= HEALTH_VALID_MS;
   const streak = isStreak ? before : undefined;
@@ -42,7 +45,7 @@ export const afterCheck = (
         ...(notHealthyAt === undefined ? {} : { notHealthyAt }),
       }
     );
-  if (health !== 'healthy')
+  if (health !== 'healthy' && !awaitsTarget)
     return {
       at: now,
       health,
@@ -69,6 +72,7 @@ export const isProved = (
   checks: HealthChecks,
   { count = 1, durationSeconds = 0 }: Pick<Updating, 'count' | 'durationSeconds'>,
 ): boolean =>
+  checks.health === 'healthy' &&
   checks.healthySince !== undefined &&
   checks.healthy >= count &&
   checks.at - checks.healthySince >= durationSeconds * 1000;
