@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
 import { DATABASE_OUTPUT } from '../account/production-source.js';
 import { type Account, accountOn } from './support/account.js';
@@ -15,9 +16,9 @@ describeOnMoto("the production page's app of a trial", (step, server) => {
     const vCpus = ['--service-code', 'ec2', '--quota-code', 'L-1216C47A', '--desired-value', '14'];
     await account.aws('service-quotas', 'request-service-quota-increase', ...vCpus);
     const place = { region: 'us-east-1', zones: ['us-east-1a', 'us-east-1b', 'us-east-1c'] };
+    // The trial deploys without the checkout's feature flags, one of which adds a custom resource that cannot reach moto.
+    rmSync(`${account.checkout}/cdk.json`);
     const context = [
-      // The trial deploys without the checkout's feature flags. This one adds a custom resource that cannot reach moto.
-      '@aws-cdk/aws-ec2:restrictDefaultSecurityGroup=false',
       `stackName=${STACK}`,
       `bundles=${account.checkout}/bundles`,
       `place=${JSON.stringify(place)}`,

@@ -6,7 +6,7 @@ from makers import made, only
 @made("AWS::ElasticLoadBalancingV2::LoadBalancer")
 class Balancer:
     def create(aws, wanted):
-        only(wanted, "Type", "Scheme", "Subnets", "SecurityGroups", "LoadBalancerAttributes")
+        only(wanted, "Type", "Scheme", "Subnets", "SecurityGroups", "LoadBalancerAttributes", "Tags")
         attributes = wanted.pop("LoadBalancerAttributes", [])
         made = aws.elbv2.create_load_balancer(Name=aws.name(32), **wanted)["LoadBalancers"][0]
         if attributes:
@@ -22,7 +22,7 @@ class TargetGroup:
     def create(aws, wanted):
         checks = ("HealthCheckIntervalSeconds", "HealthCheckPort", "HealthCheckProtocol")
         checks += ("HealthCheckPath", "HealthCheckTimeoutSeconds", "HealthyThresholdCount", "UnhealthyThresholdCount")
-        only(wanted, "Port", "Protocol", "TargetType", "VpcId", "TargetGroupAttributes", *checks)
+        only(wanted, "Port", "Protocol", "TargetType", "VpcId", "TargetGroupAttributes", "Tags", *checks)
         attributes = wanted.pop("TargetGroupAttributes", [])
         ref = aws.elbv2.create_target_group(Name=aws.name(32), **wanted)["TargetGroups"][0]["TargetGroupArn"]
         aws.elbv2.modify_target_group_attributes(TargetGroupArn=ref, Attributes=attributes)
