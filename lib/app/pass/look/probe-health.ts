@@ -67,11 +67,13 @@ export const probeHealth = async (
     now,
     terminating,
   );
-  // A member of a quorum or a target group, or one without its volumes, may stay unhealthy or unknown for long, and the reason can change meanwhile.
+  // A member of a quorum or a target group, a new worker, or a member without its volumes may stay unhealthy or unknown for long,
+  // and the reason can change meanwhile.
   const explained = next.filter(
     (it, at) =>
       (revision.quorum !== undefined ||
         (revision.targetGroups !== undefined && it.everHealthy) ||
+        (cluster !== undefined && !it.everHealthy) ||
         hasLateVolumes(it, now)) &&
       hasNewReason(it, records[at]),
   );

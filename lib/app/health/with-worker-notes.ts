@@ -1,0 +1,51 @@
+import type { InstanceId, Instant } from '../../core/base/ids.js';
+import { bootNoteIn } from '../../core/member/boot-note.js';
+import { type HealthReport, type InstanceRecord, wasHealthy } from '../../core/member/instance.js';
+import type { Revision } from '../../core/spec/group-spec.js';
+import type { NodeCommand, Probe } from '../../ports/flavor.js';
+import type { Runtime } from '../runtime.js';
+import { type Asking, flavorContext } from './ask-flavor.js';
+import { MOST_QUERIED_NODES, runProbe } from './run-probe.js';
+
+/** A worker that joins within this time costs no command of its own. */
+const USUAL_BOOT_MS = 120_000;
+/** The managers' check may have taken ten seconds of the pass already. */
+const WAIT_MS = 5_000;
+
+/**
+ * Adds what the boot scripts of the oldest missing workers wait for. Managers report a worker's health, and know nothing about one that
+ * has not joined. Their check prints the boot's note on any node. Only that note is read, so a worker decides no member's health.
+ */
+export const withWorkerNotes = async (
+  runtime: Asking & Pick<Runtime, 'flavors'>,
+  revision: Revision,
+  records: readonly InstanceRecord[],
+  reports: ReadonlyMap<InstanceId, HealthReport>,
+  now: Instant,
+): Promise<ReadonlyMap<InstanceId, HealthReport>> => {
+  const late = records
+    .filter((it) => reports.get(it.id)?.health === 'unhealthy' && !wasHealthy(it))
+    .filter(({ launchedAt }) => now >= launchedAt + USUAL_BOOT_MS)
+    .sort((a, b) => a.launchedAt - b.launchedAt || (a.id < b.id ? -1 : 1))
+    .slice(0, MOST_QUERIED_NODES)
+    .map(({ id }) => id);
+  if (late.length === 0) return reports;
+  const { plugin, properties } = revision.spec.flavor;
+  const [command] = managerChecks(
+    runtime.flavors.find(plugin)?.probe(properties, flavorContext(runtime, revision), []),
+  );
+  if (command === undefined) return reports;
+  const { answer } = await runProbe({ ...runtime, waitMs: WAIT_MS }, { kind: 'each', command }, late);
+  const outputs = answer.kind === 'output' ? answer.byInstance : undefined;
+  return new Map(
+    [...reports].map(([id, report]) => {
+      const note = bootNoteIn(outputs?.get(id)?.stderr);
+      return [id, note === undefined ? report : { ...report, reason: `${report.reason}; ${note}` }];
+    }),
+  );
+};
+
+const managerChecks = (probe: Probe | undefined): readonly NodeCommand[] => {
+  if (probe?.kind === 'several') return probe.probes.flatMap(managerChecks);
+  return probe?.kind === 'speakers' ? [probe.command] : [];
+};
