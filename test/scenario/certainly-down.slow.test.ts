@@ -108,11 +108,18 @@ describe('a cluster that is certainly down pages', () => {
     await world.settle(ID, 1_800);
   });
 
-  story("when a rollout's only successor waits for its volume", one(), async (world) => {
-    world.faults.add({ kind: 'slow-volume-release', ms: 20 * MINUTE_MS });
-    await world.commit(RELEASE, { Confirm: true });
-    expect(await pagesWithin(world, 15)).toContain('waits for volume');
-  });
+  // The delay of a page depends on the outage's start within the sweep's minute.
+  for (const seconds of [0, 15, 30, 45])
+    story(
+      `when a rollout's only successor waits for its volume: ${seconds} s later`,
+      one(),
+      async (world) => {
+        await world.advance(seconds);
+        world.faults.add({ kind: 'slow-volume-release', ms: 20 * MINUTE_MS });
+        await world.commit(RELEASE, { Confirm: true });
+        expect(await pagesWithin(world, 15)).toContain('waits for volume');
+      },
+    );
 
   story("when its successors' servers never start", etcd(PET_ADDRESSES), async (world, nodes) => {
     world.cloud.ec2.onBoot(({ id }) => nodes.kill(id));
@@ -127,6 +134,14 @@ describe('a cluster that is certainly down pages', () => {
     await world.until('the end of the alarm', () => !isPaging(world), 600);
   });
 
+  story('when it is created again on its volumes, and finds no capacity', one(), async (world) => {
+    await holdfast(world, `group destroy ${ID} --yes`);
+    await world.advance(240);
+    world.faults.add({ kind: 'no-capacity' });
+    await world.commit(one());
+    expect(await pagesWithin(world, 9)).toContain('capacity');
+  });
+
   story('when its only member is terminated in a freeze', one(), async (world) => {
     await freeze(world);
     terminateAll(world);
@@ -137,8 +152,8 @@ describe('a cluster that is certainly down pages', () => {
 describe('nobody is paged', () => {
   for (const [kind, minutes] of [
     ['slow-boot', 4],
-    // With the shutdown and the installation, the cluster is down for eleven and a half minutes.
-    ['slow-volume-release', 9],
+    // With the shutdown and the installation, the cluster is down for twelve and a half minutes.
+    ['slow-volume-release', 10],
   ] as const)
     story(`by the slow rollout of a cluster of one: ${kind}`, one(), async (world) => {
       world.faults.add({ kind, ms: minutes * MINUTE_MS });
