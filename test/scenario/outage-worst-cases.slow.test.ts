@@ -200,6 +200,33 @@ describe('a user who takes each first step', () => {
   );
 });
 
+describe('OnFailure: rollback after a consent', () => {
+  for (const [title, isBad, status] of [
+    ['pauses a fix that has worked, instead of returning to the outage', isSmall, 'paused'],
+    ['withdraws a revision that was never healthy', () => true, 'rolling-back'],
+  ] as const)
+    scenario(
+      title,
+      async (world) => {
+        const Updating = { OnFailure: 'rollback', Alarms: ['errors'], HealthTimeout: '5m' };
+        world.cloud.cloudwatch.setAlarm('errors', 'OK');
+        await found(world, etcd());
+        killsServers(world, isBad);
+        await world.advance(480);
+        await world.commit(etcd({ run: LARGE, properties: { Updating } }));
+        await world.advance(60);
+        await take(world, { Command: CONSENT });
+        world.cloud.cloudwatch.setAlarm('errors', 'ALARM');
+        terminate(world);
+        await world.advance(420);
+        expect((await world.view(ID)).Rollout?.Status).toBe(status);
+        expect(isUp(world)).toBe(status === 'paused');
+        expect(await commandsOf(world)).not.toContain(ROLLBACK);
+      },
+      OUTAGE,
+    );
+});
+
 describe('a fix with Strategy: opportunistic', () => {
   scenario(
     'is not followed by a step to the revision that was down',

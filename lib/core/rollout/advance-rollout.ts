@@ -76,7 +76,8 @@ const advance = (before: Rollout, input: AdvanceInput): Advanced => {
   const trouble = troubleOf(counted, spec, observed, now);
   const holds = trouble?.kind === 'hold' || (trouble !== undefined && toleratesAlarm(counted, input));
   if (trouble !== undefined && !holds) {
-    const outcome = failRollout(counted, spec, group, input.fallback, trouble, instantOf(now));
+    const history = { ...group, downRevision: input.untried ? undefined : group.status.downRevision };
+    const outcome = failRollout(counted, spec, history, input.fallback, trouble, instantOf(now));
     return { ...outcome, cap: 0, hold: outcome.rollBack?.reason ?? outcome.rollout.reason };
   }
   // While an alarm is not known to be OK, no phase ends, least of all a bake.

@@ -1,5 +1,6 @@
 import type { Instant } from '../base/ids.js';
 import type { Now } from '../base/plan-clock.js';
+import type { DownRevision } from '../cluster/way-back.js';
 import type { Observation } from '../group/observation.js';
 import { automaticTarget, type RevisionHistory } from '../revision/rollback-target.js';
 import type { FailureCause, Rollout } from '../rollout.js';
@@ -69,11 +70,25 @@ export interface Outcome {
   readonly rollBack?: { readonly reason: string };
 }
 
+interface History extends RevisionHistory {
+  /** Set only once an instance of the declared revision has been healthy. */
+  readonly downRevision?: DownRevision | undefined;
+}
+
+/** A user has confirmed the declared config as the fix of an outage that a rollback would bring back. */
+const returnsToOutage = (group: History): boolean => {
+  const { downRevision: down, history, configHash } = group;
+  if (!down?.isConfirmed || down.configHash !== configHash) return false;
+  return (
+    history.find(({ number }) => number === down.revision)?.configHash === automaticTarget(group)?.configHash
+  );
+};
+
 /** Applies `OnFailure` to a failed rollout. A failed rollback is never rolled back. */
 export const failRollout = (
   before: Rollout,
   { updating }: Pick<GroupSpec, 'updating'>,
-  group: RevisionHistory,
+  group: History,
   fallback: Revision | undefined,
   { why, cause = { why } }: Trouble,
   now: Instant,
@@ -91,6 +106,8 @@ export const failRollout = (
   const { steady, configHash } = group;
   if (steady === undefined || automaticTarget(group) === undefined)
     return paused(`${why}; no revision has converged that could be rolled back to`);
+  if (returnsToOutage(group))
+    return paused(`${why}; it is not rolled back, because the cluster was down with the revision before it`);
   if (fallback !== undefined) return { rollout, rollBack: { reason: why } };
   return steady.configHash === configHash
     ? paused(`${why}; the last revision that converged has the same config`)
