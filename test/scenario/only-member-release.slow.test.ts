@@ -1,10 +1,23 @@
 /** A release of a cluster of one (docs/internals/protocol/clusters.md#clusters-of-one). */
 
 import { describe, expect } from 'vitest';
+import { holdfast } from '../advice/operator.js';
+import { ID as GROUP } from '../advice/story.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { clusterOf, idsOf } from '../support/scenario/scenario-clusters.js';
 import { converge, inShop } from '../support/scenario/scenario-destroys.js';
+import {
+  etcd,
+  found,
+  isRelease,
+  isUp,
+  killsServers,
+  NEW_IMAGE,
+  OUTAGE,
+  postgres,
+  volumeOf,
+} from '../support/scenario/scenario-outage.js';
 import { AS_ON_AWS, NEW, OLD } from '../support/scenario/scenario-rollbacks.js';
 import { ID } from '../support/scenario/scenario-rollouts.js';
 import { firingAlarms, startSite } from '../support/scenario/scenario-site.js';
@@ -41,6 +54,124 @@ describe('a release that adds AllowQuorumLoss, and fails the check of its target
       await world.until('the old release serves', () => site.serving().join() === OLD, 360);
       expect(clusterOf(world, 'etcd').id).toBe(id);
     });
+});
+
+describe('a release that kills the only server', () => {
+  const addresses = ADDRESS;
+  /** @returns the volumes that the release has had. */
+  const release = async (world: World, spec: typeof etcd, more = {}) => {
+    await found(world, spec({ addresses }));
+    const had = killsServers(world, isRelease);
+    await world.commit(spec({ addresses, run: NEW_IMAGE, properties: { Updating: { ...LOSS, ...more } } }));
+    await world.advance(180);
+    expect(isUp(world)).toBe(false);
+    return had;
+  };
+  const rollBack = (world: World) => holdfast(world, `group rollback ${GROUP} --yes`);
+
+  for (const [name, spec] of Object.entries({ etcd, postgres }))
+    for (const OnFailure of ['pause', 'rollback'])
+      scenario(
+        `is ended by a rollback alone: ${name}, OnFailure: ${OnFailure}`,
+        async (world) => {
+          const had = await release(world, spec, { OnFailure, HealthTimeout: '4m' });
+          await world.advance(180);
+          if (OnFailure === 'pause') await rollBack(world);
+          await world.until('the old release serves', () => isUp(world), 240);
+          expect(idsOf(world, GROUP).map((id) => volumeOf(world, id))).toEqual([...had]);
+        },
+        OUTAGE,
+      );
+
+  scenario(
+    'is ended by a rollback that precedes its late volume',
+    async (world) => {
+      world.faults.add({ kind: 'slow-volume-release', ms: 360_000, times: 1 });
+      await release(world, etcd);
+      await world.advance(90);
+      await rollBack(world);
+      await world.until('the old release serves', () => isUp(world), 420);
+    },
+    OUTAGE,
+  );
+
+  scenario(
+    'keeps its instance for another release, and while it is silent',
+    async (world) => {
+      await release(world, postgres);
+      const [successor = ''] = idsOf(world, GROUP);
+      await world.commit(postgres({ addresses, run: { InstanceType: 'm5.large' } }));
+      await world.advance(120);
+      world.software().cutOff(successor);
+      await rollBack(world);
+      await world.advance(180);
+      expect(idsOf(world, GROUP)).toEqual([successor]);
+      world.software().reconnect(successor);
+      await world.until('the old release serves', () => isUp(world), 300);
+    },
+    OUTAGE,
+  );
+});
+
+describe('the only successor is kept', () => {
+  const addresses = ADDRESS;
+  /** Its server starts at this minute after the boot. */
+  const startsLate = (world: World, minutes: number) => {
+    const booted = new Set<string>();
+    world.cloud.ec2.onBoot(({ id }) => {
+      if (booted.has(id)) return;
+      booted.add(id);
+      world.software().kill(id);
+      world.clock.at(world.now() + minutes * 60_000, () => {
+        if (idsOf(world, GROUP).includes(id)) world.software().reboot(id, 1);
+      });
+    });
+  };
+  const release = async (world: World, spec: typeof etcd, properties = {}) => {
+    await world.commit(spec({ addresses, run: NEW_IMAGE, properties: { Updating: LOSS, ...properties } }));
+    await world.until('the successor', () => world.members(GROUP).some(isRelease));
+    return idsOf(world, GROUP);
+  };
+
+  scenario(
+    'by a paused rollout if it still replays its log after HealthTimeout',
+    async (world) => {
+      await found(world, etcd({ addresses }));
+      startsLate(world, 6);
+      const successor = await release(world, etcd, { Updating: { ...LOSS, HealthTimeout: '4m' } });
+      await world.advance(420);
+      expect([idsOf(world, GROUP), isUp(world)]).toEqual([successor, true]);
+    },
+    OUTAGE,
+  );
+
+  scenario(
+    'and not stopped if it has just become the leader, and the next release lacks AllowQuorumLoss',
+    async (world) => {
+      await found(world, postgres({ addresses }));
+      const successor = await release(world, postgres);
+      await world.until('the leader', () => isUp(world));
+      await world.commit(postgres({ addresses, run: { InstanceType: 'm5.large' } }));
+      await world.advance(180);
+      expect([idsOf(world, GROUP), isUp(world)]).toEqual([successor, true]);
+    },
+    OUTAGE,
+  );
+
+  scenario(
+    "and not stopped if it becomes the leader during a rollback's hook",
+    async (world) => {
+      const properties = { Hooks: { BeforeEnd: { Timeout: '4m' } } };
+      await found(world, postgres({ addresses, properties }));
+      startsLate(world, 3);
+      const successor = await release(world, postgres, properties);
+      await world.advance(120);
+      await holdfast(world, `group rollback ${GROUP} --yes`);
+      await world.advance(420);
+      expect([idsOf(world, GROUP), isUp(world)]).toEqual([successor, true]);
+    },
+    OUTAGE,
+  );
 });
 
 describe('a successor that reports no quorum while it starts', () => {

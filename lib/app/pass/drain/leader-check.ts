@@ -7,6 +7,7 @@ import { INTERRUPTED_WITHIN_MS } from '../../../core/member/standing.js';
 import type { DrainOrder } from '../../../core/order.js';
 import { checkAllHealth } from '../look/look-at-group.js';
 import type { PassState } from '../pass-state.js';
+import { isComingBack } from './drain-task.js';
 import { isLeader } from './drained-leader.js';
 
 /** Why a member of a cluster with a leader is not terminated. `mayPass`: a handover may still be under way. */
@@ -34,15 +35,27 @@ const withoutLeader = (state: PassState, member: InstanceRecord): Stay | undefin
     mayGoWithoutLeader(group, revision, volumes, member, state.runtime.clock.now())
   )
     return undefined;
+  if (cluster?.withdrawn === member.id && isComingBack(state, member)) return undefined;
   // There is no view before the founding, when no member has data.
   if (cluster === undefined && !member.everHealthy) return undefined;
   return { why: `no leader is confirmed: ${cluster?.reason ?? 'no member answered'}`, mayPass: true };
 };
 
-/** Connection draining and hooks can take minutes. A replica is not stopped if the leader was lost meanwhile. */
+/**
+ * Connection draining and hooks can take minutes. A replica is not stopped if the leader was lost meanwhile, nor the only member of a
+ * cluster if it has become the leader.
+ */
 export const whyNotStopped = (state: PassState, order: DrainOrder): string | undefined => {
   const member = order.step === undefined ? guardedMember(state, order) : undefined;
-  return member && withoutLeader(state, member)?.why;
+  if (member === undefined) return undefined;
+  const { revision, cluster } = state;
+  const leadsAlone =
+    revision.quorum?.majorityOf === 1 &&
+    cluster?.kind === 'read' &&
+    cluster.members.every((it) => runsOn(member, it));
+  return leadsAlone
+    ? 'it is the leader, and no other member could take over'
+    : withoutLeader(state, member)?.why;
 };
 
 /** Runs a new health check after a drain. The member may be terminated only if that confirms another member as the leader. */
