@@ -8,6 +8,7 @@ import { AWS_TIMINGS } from '../support/aws-timings.js';
 import { completed } from '../support/completed.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { firingAlarms } from '../support/scenario/scenario-site.js';
 import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
 import type { World } from '../support/world.js';
@@ -85,6 +86,13 @@ describe('a new member that waits for its volume', () => {
     world.others.detachVolume(volume);
     await world.settle(ID, 300);
     expect(it.serving()).toEqual(successor);
+  });
+
+  story('raises the alarm as early as one that fails its check', async (world, it) => {
+    const [old = ''] = await it.start(pet());
+    fault(world, { kind: 'throttle', operation: 'AttachVolume' });
+    world.others.terminate(old);
+    await world.until('the alarm', () => firingAlarms(world).includes('groupsdivergent'), 18 * 60);
   });
 
   story('asks first to unmount it on an instance that runs', async (world, it) => {

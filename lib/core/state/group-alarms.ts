@@ -23,7 +23,7 @@ export const lacksAlarmClock = (facts: StateFacts, now: Instant): boolean =>
   !isObserved(facts) &&
   alarmsOf(facts, now).includes('GroupsDivergent');
 
-const TIMED: readonly ProblemName[] = ['shard unavailable', 'dead voter'];
+const TIMED: readonly ProblemName[] = ['shard unavailable', 'dead voter', 'volume stuck'];
 
 /** Adds `alarmingSince` to the group's next status. The clock keeps running when one problem follows another, or follows a divergence. */
 export const withAlarmClock = (group: GroupRecord, status: GroupStatus, now: Instant): GroupStatus => {

@@ -34,7 +34,18 @@ export const volumeStuck = (situation: Situation): Problem | undefined => {
     ...(waiting.length > named.length ? [`${waiting.length - named.length} more like it`] : []),
     ...(cause.kind === 'frozen' ? ['no volume is attached during a freeze'] : []),
   ];
-  return { name: 'volume stuck', why: whys.join('; '), instance: first.member.id, cause };
+  // The alarm counts from the loss of the predecessor, as it does after a failed launch.
+  const { shortfall } = situation.group.status;
+  const since = Math.min(
+    shortfall?.since ?? Number.POSITIVE_INFINITY,
+    ...waiting.map(({ member }) => member.launchedAt),
+  );
+  return {
+    name: 'volume stuck',
+    why: whys.join('; '),
+    instance: first.member.id,
+    cause: { ...cause, since },
+  };
 };
 
 /** EC2's own error needs no wait for its reads. Without a quorum it is reported after a minute, so that its cure stands above a recovery. */
