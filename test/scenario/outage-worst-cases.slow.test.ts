@@ -2,7 +2,8 @@
 
 import { describe, expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
-import { fault, ID } from '../advice/story.js';
+import { fault, ID, refusing } from '../advice/story.js';
+import { deleteParameters } from '../support/cluster-parameters.js';
 import { scenario } from '../support/scenario/scenario.js';
 import {
   CONSENT,
@@ -24,6 +25,7 @@ import {
   terminate,
   volumeOf,
 } from '../support/scenario/scenario-outage.js';
+import { PET_ADDRESSES } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const ROLLBACK = `holdfast group rollback ${ID}`;
@@ -72,6 +74,24 @@ describe('a bad release that arrives during an outage gets one volume', () => {
         await world.advance(120);
         await holdfast(world, `group approve ${ID}`);
       }
+      expect([had.size, isUp(world)]).toEqual([1, true]);
+    },
+    OUTAGE,
+  );
+
+  scenario(
+    'if two hosts have failed, and a user terminates the survivor too',
+    async (world) => {
+      for (const id of (await found(world, etcd())).slice(1)) {
+        world.software().cutOff(id);
+        world.others.impair(id, 'system');
+      }
+      const had = killsServers(world, isRelease);
+      await world.advance(360);
+      await world.commit(etcd({ run: NEW_IMAGE }));
+      await world.advance(120);
+      terminate(world);
+      await world.advance(300);
       expect([had.size, isUp(world)]).toEqual([1, true]);
     },
     OUTAGE,
@@ -299,6 +319,35 @@ describe('a fix that comes by a deployment with OnFailure: rollback', () => {
       const { deploy, first } = await down(world);
       const { Status } = await deploy(spec(LARGE), { 2: () => terminate(world), 16: first, 20: first });
       expect(Status).toBe('SUCCESS');
+    },
+    OUTAGE,
+  );
+});
+
+describe('members that are lost before their first health check', () => {
+  scenario(
+    'found no second cluster while the parameters and the member with data are missing',
+    async (world) => {
+      const [founder] = await found(world, etcd({ addresses: PET_ADDRESSES.slice(0, 1) }));
+      const clusters = () =>
+        world
+          .software()
+          .clusters()
+          .map(({ id }) => id);
+      const before = clusters();
+      const hurry = fault(world, { kind: 'slow-join', ms: 60_000 });
+      await world.commit(etcd());
+      await world.until('a second volume', () =>
+        world.members(ID).some(({ id }) => id !== founder && volumeOf(world, id) !== ''),
+      );
+      terminate(world);
+      hurry();
+      refusing(world, 'RunInstances', 'InvalidIPAddress.InUse', (input) =>
+        JSON.stringify(input).includes(`"PrivateIpAddress":"${PET_ADDRESSES[0]}"`),
+      );
+      await deleteParameters(world.cloud);
+      await world.advance(480);
+      expect([clusters().filter((id) => !before.includes(id)), isUp(world)]).toEqual([[], false]);
     },
     OUTAGE,
   );
