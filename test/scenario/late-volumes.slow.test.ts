@@ -1,6 +1,7 @@
 import { AttachVolumeCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
+import { BLANK_TAG, VOLUME_TAG } from '../../lib/core/member/tags.js';
 import { models } from '../../lib/local/models/index.js';
 import { holdfast } from '../advice/operator.js';
 import { fault, refusing } from '../advice/story.js';
@@ -8,6 +9,7 @@ import { AWS_TIMINGS } from '../support/aws-timings.js';
 import { completed } from '../support/completed.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { destroy } from '../support/scenario/scenario-destroys.js';
 import { firingAlarms } from '../support/scenario/scenario-site.js';
 import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
@@ -197,6 +199,20 @@ describe('an attachment that EC2 refuses', () => {
     expect([(await world.view(ID)).Rollout?.Status, it.serving().length]).toEqual(['rolled-back', 1]);
   });
 
+  story('also rolls it back if EC2 accepts each attachment and then drops it', async (world, it) => {
+    const properties = { Updating: { ...ROLLS_BACK.Updating, HealthTimeout: '6m' } };
+    const volume = it.volumeOf((await it.start(pet({}, properties)))[0]);
+    world.before(({ operation }) => {
+      if (operation === 'AttachVolume' && world.members(ID).at(-1)?.instanceType === LARGE.InstanceType)
+        world.clock.at(world.now() + 600, () => world.others.detachVolume(volume));
+    });
+    await world.commit(pet(LARGE, properties));
+    await world.advance(720);
+    const { Status, Failure } = (await world.view(ID)).Rollout ?? {};
+    expect([Status, it.serving().length]).toEqual(['rolled-back', 1]);
+    expect(Failure?.Cause).toContain('drops');
+  });
+
   story('fails a deployment after HealthTimeout, and its rollback restores the pet', async (world, it) => {
     const send = stackResource(world, 'Shop/db', pet(), { Wait: 'true' });
     await send('Create', { timeoutSeconds: 1_800 });
@@ -211,6 +227,18 @@ describe('an attachment that EC2 refuses', () => {
     await send('Update', { spec: pet(), rollsBack: true, timeoutSeconds: 1_800 });
     await world.until('the pet serves', () => it.serving().length === 1, 300);
   });
+
+  story(
+    'leaves no blank tag after a destroy, because a user may have attached the volumes',
+    async (world) => {
+      refusing(world, 'AttachVolume', 'UnauthorizedOperation');
+      await world.commit(etcd());
+      await world.advance(180);
+      await destroy(world, ID);
+      const volumes = world.cloud.ec2.volumes().filter(({ tags }) => tags[VOLUME_TAG] !== undefined);
+      expect(volumes.map(({ tags }) => tags[BLANK_TAG] === 'true')).toEqual([false, false, false]);
+    },
+  );
 
   story('ends with a commit that corrects the first type', async (world, it) => {
     it.refuseLarge();

@@ -1,7 +1,7 @@
 import type { InstanceId, VolumeId } from '../../../core/base/ids.js';
 import type { EventName } from '../../../core/group/group-event.js';
 import type { Plan, VolumeAction } from '../../../core/plan.js';
-import { hasLateVolumes } from '../../../core/volumes/disks.js';
+import { hasLateVolumes, volumeWaitText } from '../../../core/volumes/disks.js';
 import type { VolumeDescription, VolumeRecord } from '../../../core/volumes/volume.js';
 import { REFUSED_CHANGE_MS, withoutReset } from '../../../core/volumes/wanted-shape.js';
 import { hasTimeFor, type PassState, publishEvent, saveEvents, saveGroup } from '../pass-state.js';
@@ -67,15 +67,30 @@ const attach = async (state: PassState, action: Attach): Promise<void> => {
           : seen,
     );
     await saveDisks(state);
+    await recordAcceptance(state, action);
     return publishVolumeEvent(state, 'volume.attached', action, `${volume} (${action.reason})`, instance);
   }
   await (outcome.kind === 'refused' ? recordRefusal : recordDelay)(state, action, outcome.reason);
 };
 
+/**
+ * EC2 attaches only an available volume (EC2 API Reference, "Error codes", `VolumeInUse`). So a second accepted call proves that it has
+ * dropped the first attachment, which a stale read cannot prove. That counts as a refusal, because no wait ends it.
+ */
+const recordAcceptance = async (state: PassState, action: Attach): Promise<void> => {
+  const member = state.records.find(({ id }) => id === action.instance);
+  if (member === undefined || !hasLateVolumes(member, state.runtime.clock.now())) return;
+  const { disks } = member;
+  if (disks?.since !== undefined || disks?.wrong !== volumeWaitText(action.name, action.volume)) return;
+  if (disks.why === 'accepted')
+    return recordRefusal(state, action, 'EC2 accepts the attachment, and then drops it');
+  await saveEvents(state, (it) => it === member && { kind: 'disks', disks: { ...disks, why: 'accepted' } });
+};
+
 /** Keeps a transient error on the record of a member whose volumes are late, so that `status` can quote it. */
 const recordDelay = async (state: PassState, action: Attach, reason: string): Promise<void> => {
   const now = state.runtime.clock.now();
-  const wrong = `waits for volume "${action.name}" (${action.volume}): ${reason}`;
+  const wrong = `${volumeWaitText(action.name, action.volume)}: ${reason}`;
   await saveEvents(state, (member) => {
     const { id, disks } = member;
     const isUnexplained = disks?.since === undefined && disks?.why === undefined;
