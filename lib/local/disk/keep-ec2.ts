@@ -32,6 +32,7 @@ export function keptOthers({ others }: LocalEc2, keeper: Keeper): SomebodyElse {
     stop: kept(others.stop),
     shutDown: kept(others.shutDown),
     start: kept(others.start),
+    changeType: kept(others.changeType),
     impair: kept(others.impair),
     silence: kept(others.silence),
     heal: kept(others.heal),

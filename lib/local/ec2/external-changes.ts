@@ -18,6 +18,8 @@ export interface SomebodyElse {
   /** The instance shuts itself down. */
   shutDown(id: string): void;
   start(id: string): void;
+  /** Gives a stopped instance another type. Reads show that without a lag. */
+  changeType(id: string, instanceType: string): void;
   /** Fails the instance's status check, the system's when the host is broken, or only that of its attached volumes. */
   impair(id: string, check?: 'instance' | 'system' | 'ebs'): void;
   /** EC2 has no verdict on the instance's status checks until it is healed. */
@@ -95,6 +97,10 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
     stop: (id) => lifecycle.stop(inState(id, 'running', 'stopped')),
     shutDown: (id) => lifecycle.shutDown(inState(id, 'running', 'shut down')),
     start: (id) => lifecycle.start(inState(id, 'stopped', 'started')),
+    changeType: (id, instanceType) => {
+      Object.assign(inState(id, 'stopped', 'changed').facts, { instanceType });
+      context.books.write(id, { instanceType });
+    },
     impair: (id, check = 'instance') => {
       const item = inState(id, 'running', 'impaired');
       const before = truth(item).checks;

@@ -6,6 +6,8 @@ import { listedReason } from './listed.js';
 import { playCell, summaryOf } from './play-cell.js';
 
 const SAMPLE = coveringSample();
+/** These cells have each found a fault. */
+const REGRESSIONS = ['galera/stopped/soldOut'];
 
 it('has every kind, outage and obstacle in its sample', () => {
   const partsOf = (cells: typeof CELLS) => new Set(cells.flatMap(({ name }) => name.split('/')));
@@ -13,7 +15,7 @@ it('has every kind, outage and obstacle in its sample', () => {
 });
 
 describe('an operator who follows `status` ends the outage', () => {
-  for (const cell of SAMPLE)
+  for (const cell of new Set([...SAMPLE, ...REGRESSIONS.map(cellOf)]))
     it(
       cell.name,
       async () => {

@@ -2,7 +2,7 @@
 
 import { holdfast } from '../command-line.js';
 import { ID } from '../story.js';
-import { IMAGES, type Settings } from './kinds.js';
+import { IMAGES, type Settings, TYPES } from './kinds.js';
 import type { Cure } from './obstacles.js';
 import type { Outage } from './outages.js';
 import type { Scene } from './scene.js';
@@ -28,6 +28,7 @@ const READS_LOG = /^(servers|late-boots|dependency|Instance\.Properties|Flavor\.
 /** These steps mean the resource that their entry names. */
 const REFERS_TO_CAUSE = /^(volume|policy|request-rate)$/;
 const TERMINATES = /^terminate (the dead members )?i-/;
+const CHANGES_TYPE = /no capacity, first change the type/;
 /** The page says to terminate the members whose servers are down. */
 const REFERS_TO_MANUAL = /upgrade-cluster\.md/;
 
@@ -84,11 +85,14 @@ export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined)
     return ids.length === 0 ? undefined : `terminate ${ids.length}`;
   };
 
-  const start = async (ids: readonly string[]): Promise<string | undefined> => {
+  const start = async (ids: readonly string[], does: string): Promise<string | undefined> => {
     const stopped = members().filter(({ id, state }) => ids.includes(id) && state === 'stopped');
-    // Another type helps only new instances.
-    if (stopped.length === 0 || (cure?.blocksStart && isChange(cure))) return undefined;
-    if (cure?.blocksStart) await applyCure('');
+    if (stopped.length === 0) return undefined;
+    if (cure?.blocksStart && isChange(cure)) {
+      // Another type in the document helps only new instances.
+      if (!CHANGES_TYPE.test(does)) return undefined;
+      for (const { id } of stopped) world.others.changeType(id, TYPES.large);
+    } else if (cure?.blocksStart) await applyCure('');
     for (const { id } of stopped) world.others.start(id);
     return `start ${stopped.length}`;
   };
@@ -128,7 +132,7 @@ export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined)
       if (target === 'late-boots') return terminate(ids.filter((id) => nodes.bootOf(id) === 'ended'));
       if (REFERS_TO_MANUAL.test(does))
         return terminate(members().flatMap((it) => (outage.dies?.(it) ? it.id : [])));
-      if (does.startsWith('start i-')) return start(ids);
+      if (does.startsWith('start i-')) return start(ids, does);
       return kind === 'command' ? runCommand(command.replace('holdfast ', ''), ids) : undefined;
     })();
     if (did !== undefined) takenAt.set(text, world.now());

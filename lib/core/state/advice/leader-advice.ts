@@ -1,5 +1,5 @@
 import type { LeaderCause } from '../../problem/cause.js';
-import { waitForQuorum } from './cluster-advice.js';
+import { startMembers, waitForQuorum } from './cluster-advice.js';
 import { declareRemovedCopy, recoverFromSurvivor } from './data-advice.js';
 import { type Advice, change, checkMembers, ec2, losing, risking, run, terminate, wait } from './step.js';
 
@@ -7,11 +7,7 @@ export const LEADER_ADVICE: Advice<LeaderCause> = {
   'no-leader': (it) => [
     it.instances === undefined
       ? waitForQuorum(it, 'the software may still elect a member that has the newest data')
-      : change(
-          'instance',
-          `start ${it.instances} again`,
-          ec2(it, `start-instances --instance-ids ${it.instances}`),
-        ),
+      : startMembers(it),
     checkMembers(it),
     change('network', 'restore the network and the service that elects the leader, or restart the servers'),
     it.resource !== undefined &&
