@@ -91,6 +91,42 @@ describe('an outdated member', () => {
       OPTIONS,
     );
 
+  /** Commits another image while a successor of the first fails its check. @returns that successor. */
+  const deadSuccessor = async (world: World, next: typeof flavor) => {
+    const first = await started(world, web({ properties }));
+    const old = idsOf(world);
+    let successor = '';
+    world.cloud.ec2.onBoot(({ id }) => {
+      if (successor !== '' || old.includes(id)) return;
+      successor = id;
+      world.software().kill(id);
+    });
+    world.others.terminate(first);
+    await world.until('a successor', () => successor !== '', 300);
+    await world.commit(web({ properties, run, flavor: next }));
+    await world.advance(200);
+    return successor;
+  };
+
+  scenario(
+    'is replaced when it never passes the check of its own config',
+    async (world) => {
+      const id = await deadSuccessor(world, flavor);
+      expect((await shown(world, id))?.Health).toBe('unhealthy');
+      await world.until('its termination', () => !idsOf(world).includes(id), 600);
+    },
+    OPTIONS,
+  );
+
+  scenario(
+    'becomes healthy without a check that was committed during its boot',
+    async (world) => {
+      const id = await deadSuccessor(world, { HealthCheck: { HTTP: { Port: 81 } } });
+      expect(await shown(world, id)).toMatchObject({ Health: 'healthy', CheckWaived: true });
+    },
+    OPTIONS,
+  );
+
   scenario(
     'stays when it fails a new check',
     async (world) => {

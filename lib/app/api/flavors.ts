@@ -11,7 +11,7 @@ import { askFlavor, asMemberOf, flavorContext } from '../health/ask-flavor.js';
 import { foundingPath, viewWhenAllEnded } from '../health/ended-cluster.js';
 import { OVERDUE_MS } from '../health/late-answers.js';
 import { neighboursOf } from '../health/neighbours.js';
-import { ownCheckOf } from '../health/own-check.js';
+import { ownCheckFor } from '../health/own-check.js';
 import { runtimeFor } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
 import { preparedNow } from '../plugin-pins.js';
@@ -100,7 +100,7 @@ export const healthyMembers = async (
     { ...runtime, waitMs: OVERDUE_MS },
     flavor,
     revision,
-    all.map(asMemberOf(revision, undefined, ownCheckOf(runtime, revision, record.rollout))),
+    all.map(asMemberOf(revision, undefined, await ownCheckFor(runtime, revision, all, record))),
     record.status.current,
   );
   const cluster = await viewWhenAllEnded(runtime, revision, all, answers, record);

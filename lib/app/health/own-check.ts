@@ -1,11 +1,13 @@
 /** A user's own health check judges a member of another config once that member has passed it (docs/internals/protocol/health.md#health-checks). */
 
+import { InvalidInputError, NotFoundError } from '../../core/base/errors.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { failedBeforeSilence } from '../../core/member/apply-health.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import { isRolling } from '../../core/rollout.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import type { FlavorMember } from '../../ports/flavor.js';
+import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 import { maintenanceState } from '../window/maintenance.js';
 
@@ -13,6 +15,8 @@ export interface OwnCheck {
   readonly id: string;
   /** A rollout may replace outdated members now. */
   readonly isReplacing: boolean;
+  /** The hashes of other configs that were only ever declared with this check. */
+  readonly sharedBy?: readonly string[];
 }
 
 /** `undefined` if the revision has no such check. */
@@ -27,11 +31,42 @@ export const ownCheckOf = (
   return { id, isReplacing: isRolling(rollout) && !rollout.opportunistic && isOpen() };
 };
 
+/** `ownCheckOf` for a check of these members. It reads earlier revisions only while an outdated member has never been healthy. */
+export const ownCheckFor = async (
+  runtime: Pick<Runtime, 'flavors' | 'clock' | 'store' | 'parser'>,
+  revision: Revision,
+  records: readonly InstanceRecord[],
+  { rollout, history = [] }: Partial<Pick<GroupRecord, 'rollout' | 'history'>> = {},
+): Promise<OwnCheck | undefined> => {
+  const check = ownCheckOf(runtime, revision, rollout);
+  if (check === undefined) return undefined;
+  const { id, configHash: declared } = revision.spec;
+  const hashes = new Set(records.filter(isNew).map(({ configHash }) => configHash));
+  const entries = history.filter(({ configHash }) => configHash !== declared && hashes.has(configHash));
+  const sharedBy = new Set(entries.map(({ configHash }) => configHash));
+  for (const { configHash, specHash, number } of entries) {
+    const former = await loadRevision(runtime, { id, specHash, revision: number }).catch(unlessUnreadable);
+    if (former === undefined || ownCheckOf(runtime, former)?.id !== check.id) sharedBy.delete(configHash);
+  }
+  return { ...check, sharedBy: [...sharedBy] };
+};
+
+const isNew = ({ everHealthy, adoptedUnder }: InstanceRecord): boolean =>
+  !everHealthy && adoptedUnder === undefined;
+
+const unlessUnreadable = (error: unknown): undefined => {
+  if (error instanceof InvalidInputError || error instanceof NotFoundError) return undefined;
+  throw error;
+};
+
+const isJudgedBy = (record: InstanceRecord, { id, sharedBy = [] }: OwnCheck): boolean =>
+  record.passedChecks?.includes(id) || (isNew(record) && sharedBy.some((it) => it === record.configHash));
+
 export const ownCheckFacts = (
   record: InstanceRecord,
   check: OwnCheck | undefined,
 ): Pick<FlavorMember, 'passedOwnCheck' | 'awaitsReplacement'> => ({
-  ...(check && record.passedChecks?.includes(check.id) && { passedOwnCheck: true }),
+  ...(check && isJudgedBy(record, check) && { passedOwnCheck: true }),
   ...(check?.isReplacing &&
     record.health !== 'unhealthy' &&
     !failedBeforeSilence(record) && { awaitsReplacement: true }),

@@ -7,7 +7,7 @@ import { playCell, summaryOf } from './play-cell.js';
 
 const SAMPLE = coveringSample();
 /** These cells have each found a fault. */
-const REGRESSIONS = ['galera/stopped/soldOut'];
+const REGRESSIONS = ['galera/stopped/soldOut', 'pet/config/windowClosed'];
 
 it('has every kind, outage and obstacle in its sample', () => {
   const partsOf = (cells: typeof CELLS) => new Set(cells.flatMap(({ name }) => name.split('/')));

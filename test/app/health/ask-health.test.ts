@@ -6,6 +6,7 @@ import { lambdaHookFunctions } from '../../../lib/aws/lambda/lambda-hook-functio
 import { ssmClusterParameters } from '../../../lib/aws/ssm-cluster-parameters.js';
 import { ssmNodeShell } from '../../../lib/aws/ssm-node-shell.js';
 import { revisionOf } from '../../../lib/config/revision-of.js';
+import { specParser } from '../../../lib/config/spec-parser.js';
 import { groupId, instanceId, orderId, specHash } from '../../../lib/core/base/ids.js';
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { DrainOrder } from '../../../lib/core/order.js';
@@ -51,6 +52,7 @@ const setup = async (
     plugins: NO_PLUGINS,
     flavors,
     store,
+    parser: specParser(flavors),
     instances: ec2InstanceProvider({ client: clients.ec2, stack: 'us' }),
     stack: 'us',
     shell: ssmNodeShell(clients.ssm),
