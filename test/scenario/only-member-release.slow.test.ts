@@ -146,6 +146,21 @@ describe('the only successor is kept', () => {
   );
 
   scenario(
+    'by an automatic rollback that has launched it, if it is as slow as the release',
+    async (world) => {
+      const properties = { Updating: { ...LOSS, HealthTimeout: '4m', OnFailure: 'rollback' } };
+      await found(world, etcd({ addresses, properties }));
+      startsLate(world, 6);
+      await release(world, etcd, properties);
+      await world.until('the rollback', () => world.members(GROUP).some((it) => !isRelease(it)), 420);
+      const successor = idsOf(world, GROUP);
+      await world.advance(420);
+      expect([idsOf(world, GROUP), isUp(world)]).toEqual([successor, true]);
+    },
+    OUTAGE,
+  );
+
+  scenario(
     'and not stopped if it has just become the leader, and the next release lacks AllowQuorumLoss',
     async (world) => {
       await found(world, postgres({ addresses }));

@@ -27,7 +27,8 @@ export const bootsAlone = async (
   const { onFailure, healthTimeoutSeconds: graceSeconds } = revision.spec.updating;
   const isOverdue = (it: InstanceRecord) =>
     runtime.clock.now() >= bootDeadline(it, { graceSeconds, proving: true });
-  if (onFailure !== 'rollback' && proving.filter(runs).some(isOverdue)) return false;
+  const isKept = (it: InstanceRecord) => onFailure !== 'rollback' || !isFailedSuccessor(revision, it);
+  if (proving.some((it) => runs(it) && isOverdue(it) && isKept(it))) return false;
   return hasOwnCluster(runtime, revision);
 };
 
