@@ -92,7 +92,7 @@ describe('an outdated member', () => {
     );
 
   /** Commits another image while a successor of the first fails its check. @returns that successor. */
-  const deadSuccessor = async (world: World, next: typeof flavor) => {
+  const deadSuccessor = async (world: World, next: typeof flavor, Grace = Repair.Grace) => {
     const first = await started(world, web({ properties }));
     const old = idsOf(world);
     let successor = '';
@@ -103,7 +103,9 @@ describe('an outdated member', () => {
     });
     world.others.terminate(first);
     await world.until('a successor', () => successor !== '', 300);
-    await world.commit(web({ properties, run, flavor: next }));
+    await world.commit(
+      web({ properties: { ...properties, Repair: { ...Repair, Grace } }, run, flavor: next }),
+    );
     await world.advance(200);
     return successor;
   };
@@ -114,6 +116,15 @@ describe('an outdated member', () => {
       const id = await deadSuccessor(world, flavor);
       expect((await shown(world, id))?.Health).toBe('unhealthy');
       await world.until('its termination', () => !idsOf(world).includes(id), 600);
+    },
+    OPTIONS,
+  );
+
+  scenario(
+    'keeps the time for its boot when a faster release shortens the grace',
+    async (world) => {
+      const id = await deadSuccessor(world, flavor, '1m');
+      expect(idsOf(world)).toContain(id);
     },
     OPTIONS,
   );

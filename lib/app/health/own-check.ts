@@ -15,7 +15,7 @@ export interface OwnCheck {
   readonly id: string;
   /** A rollout may replace outdated members now. */
   readonly isReplacing: boolean;
-  /** The hashes of other configs that were only ever declared with this check. */
+  /** The hashes of other configs that were only ever declared with this check, and with no longer grace than today's. */
   readonly sharedBy?: readonly string[];
 }
 
@@ -40,13 +40,15 @@ export const ownCheckFor = async (
 ): Promise<OwnCheck | undefined> => {
   const check = ownCheckOf(runtime, revision, rollout);
   if (check === undefined) return undefined;
-  const { id, configHash: declared } = revision.spec;
+  const { id, configHash: declared, repair } = revision.spec;
   const hashes = new Set(records.filter(isNew).map(({ configHash }) => configHash));
   const entries = history.filter(({ configHash }) => configHash !== declared && hashes.has(configHash));
   const sharedBy = new Set(entries.map(({ configHash }) => configHash));
+  const isAsStrict = (former: Revision) =>
+    ownCheckOf(runtime, former)?.id === check.id && former.spec.repair.graceSeconds <= repair.graceSeconds;
   for (const { configHash, specHash, number } of entries) {
     const former = await loadRevision(runtime, { id, specHash, revision: number }).catch(unlessUnreadable);
-    if (former === undefined || ownCheckOf(runtime, former)?.id !== check.id) sharedBy.delete(configHash);
+    if (former === undefined || !isAsStrict(former)) sharedBy.delete(configHash);
   }
   return { ...check, sharedBy: [...sharedBy] };
 };
