@@ -11,6 +11,8 @@ export class Exceptions {
   readonly failedOwnCheck = new Set<string>();
   /** Members that have passed their `HealthCheck`, which is not waived now. They need to pass it even when they are outdated. */
   readonly passedOwnCheck = new Set<string>();
+  /** Launched members that were never healthy. They need to pass a `HealthCheck` that no commit has changed. */
+  readonly neverHealthy = new Set<string>();
   /** When each member was last in standby, in an evacuated or failing zone, failed, halting, unreached, or named while silent. A stand-in that was ordered by then may still be launched. */
   readonly stoodBy = new Map<string, number>();
   /** Warm members whose termination was ordered while their start was open. They do not count against the ceiling. */
@@ -57,6 +59,7 @@ export const ALLOWED_BY: Readonly<Record<keyof Exceptions, readonly string[]>> =
     "unless it was never healthy and failed its rollout's last check, or has answered none in ten minutes",
   ],
   passedOwnCheck: ['A member that has passed a `HealthCheck` is judged by it'],
+  neverHealthy: ['A member that was never healthy also has to pass a check that every kept revision'],
   stoodBy: [
     'the write that records the start of the standby also has the order of its stand-in',
     'each member in the zone gets a stand-in at once, beyond the maximum size',

@@ -173,8 +173,10 @@ export const witnessOrders = (store: GroupStore, parts: OrderWitnessParts): Grou
       return true;
     },
     putInstances: async (group, records, fence) => {
-      for (const { id, passedChecks, waivedCheck } of records)
+      for (const { id, passedChecks, waivedCheck, everHealthy, adoptedUnder } of records) {
         exceptions.passedOwnCheck[passedChecks && !waivedCheck ? 'add' : 'delete'](id);
+        exceptions.neverHealthy[everHealthy || adoptedUnder !== undefined ? 'delete' : 'add'](id);
+      }
       for (const { id } of records.filter(({ everHealthy }) => everHealthy)) {
         exceptions.failedOwnCheck.delete(id);
         truth.lookAt(id);

@@ -18,8 +18,13 @@ interface Parts {
 /** The health of `vanilla` with a `HealthCheck`, of `containerd`, and of both, by docs/reference/flavors.md. */
 export const softwareChecks = ({ story, models, faults, configHashOf, exceptions }: Parts): SoftwareCheck => {
   const flavors = new Map<string, string>();
-  for (const step of story.steps)
-    if ('wanted' in step) flavors.set(step.group, JSON.stringify(step.wanted.keys?.Flavor ?? {}));
+  const changed = new Set<string>();
+  for (const step of story.steps) {
+    if (!('wanted' in step)) continue;
+    const flavor = JSON.stringify(step.wanted.keys?.Flavor ?? {});
+    if ((flavors.get(step.group) ?? flavor) !== flavor) changed.add(step.group);
+    flavors.set(step.group, flavor);
+  }
   return ({ id, tags, checks }, group) => {
     const flavor = flavors.get(group) ?? '';
     const [hasCheck, hasTask] = [flavor.includes('HealthCheck'), flavor.includes('containerd')];
@@ -28,10 +33,11 @@ export const softwareChecks = ({ story, models, faults, configHashOf, exceptions
     if (!hasCheck) return runs;
     if (checks.instance === 'impaired') return false;
     const isFull = faults.list().some(({ rule }) => rule.kind === 'root-disk-full' && rule.instance === id);
-    // An outdated instance that has never passed the check is judged by EC2's status checks.
+    // An outdated instance that has never passed the check is judged by EC2's status checks, unless it was launched with that check.
     const isExcused =
       tags['infrakit.config.hash'] !== configHashOf(group) &&
       checks.instance === 'ok' &&
+      (changed.has(group) || !exceptions.neverHealthy.has(id)) &&
       !exceptions.passedOwnCheck.has(id) &&
       !exceptions.failedOwnCheck.has(id);
     return (runs && !isFull) || (isExcused && (runs || !hasTask));
