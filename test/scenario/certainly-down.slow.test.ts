@@ -4,6 +4,7 @@ import { holdfast } from '../advice/operator.js';
 import { ID, start } from '../advice/story.js';
 import { AWS_TIMINGS } from '../support/aws-timings.js';
 import { leaderGroup } from '../support/leader-group.js';
+import { POSTGRES_KEYS } from '../support/postgres-group.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
@@ -241,6 +242,30 @@ describe('nobody is paged', () => {
     terminateAll(world);
     await staysQuiet(world, 14);
   });
+
+  scenario(
+    'by the slow restore of a cluster of one',
+    async (world) => {
+      withNodes(world);
+      const database = (id: string, address: string, flavor = {}) =>
+        pets(id, [address], {
+          plugin: 'postgres',
+          flavor: { ...POSTGRES_KEYS, ...flavor },
+          instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } },
+          properties: { Backup: { Every: '1d', Keep: 2, Bucket: 'shop-backups' }, Repair: { Grace: '30m' } },
+        });
+      await world.commit(database('source', '10.0.1.60'));
+      await world.advance(600);
+      const { URL: From, At: Time } = (await world.view('source')).Backup?.Newest ?? {};
+      world.faults.add({ kind: 'slow-join', ms: 17 * MINUTE_MS });
+      await world.commit(database(ID, '10.0.1.61', { Restore: { From, Time } }));
+      await staysQuiet(world, 16);
+      expect((await world.record(ID)).status.healthy).toBe(0);
+      await staysQuiet(world, 6);
+      expect((await world.record(ID)).status.healthy).toBe(1);
+    },
+    OPTIONS,
+  );
 
   scenario(
     'by a slow founding',

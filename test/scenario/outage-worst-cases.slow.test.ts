@@ -326,6 +326,28 @@ describe('a fix that comes by a deployment with OnFailure: rollback', () => {
 
 describe('members that are lost before their first health check', () => {
   scenario(
+    'need a recovery if they have voted, and status offers it',
+    async (world) => {
+      await found(world, etcd({ addresses: PET_ADDRESSES.slice(0, 1) }));
+      const voters = () =>
+        world
+          .software()
+          .clusters()
+          .flatMap(({ members }) => members.filter((it) => it.votes && it.reachable));
+      await world.commit(etcd());
+      await world.until('three voters', () => voters().length === 3);
+      expect((await world.record(ID)).status.healthy).toBe(1);
+      terminate(world);
+      await world.advance(300);
+      const [step] = await remedies(world);
+      expect([step?.Command, isUp(world)]).toEqual([`holdfast flavor recover ${ID}`, false]);
+      await take(world, { Command: `${step?.Command} --confirm ${ID}` });
+      await world.until('the whole cluster', () => voters().length === 3 && isUp(world), 600);
+    },
+    OUTAGE,
+  );
+
+  scenario(
     'found no second cluster while the parameters and the member with data are missing',
     async (world) => {
       const [founder] = await found(world, etcd({ addresses: PET_ADDRESSES.slice(0, 1) }));

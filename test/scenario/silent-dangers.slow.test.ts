@@ -92,6 +92,22 @@ describe('a target group without a healthy target', () => {
     await expectOnlyAlarm(world, 'no healthy target');
   });
 
+  story('raises it for replicas that the group lacks, and keeps the leader', async (world) => {
+    const { elb } = world.cloud;
+    const writes = elb.createTargetGroup({ name: 'writes' });
+    const reads = elb.createTargetGroup({ name: 'reads' });
+    world.before(({ operation }) => {
+      if (operation !== 'DescribeTargetHealth') return;
+      for (const { id } of elb.targets(reads)) elb.setTarget(reads, id, 'HTTP 503');
+    });
+    await converge(
+      world,
+      leaderGroup(ID, { places: [31], volumes: true, instance: { TargetGroupARNs: [writes, reads] } }),
+    );
+    await expectOnlyAlarm(world, 'no healthy target', 4 * 60);
+    expect((await holdfast(world, 'status')).out).toMatch(/target group\s+"?reads/);
+  });
+
   story('is not reported in a rollout or a failover', async (world) => {
     const site = await behindBalancer(world);
     await world.commit(site.spec({ ImageId: 'ami-0def' }));
