@@ -84,6 +84,24 @@ describe('a release that kills the only server', () => {
       );
 
   scenario(
+    'is ended by the OnFailure that it adds, if it also keeps its node from answering',
+    async (world) => {
+      const properties = { Updating: { ...LOSS, HealthTimeout: '4m' } };
+      await found(world, etcd({ addresses, properties }));
+      killsServers(world, isRelease);
+      world.cloud.ec2.onBoot(({ id }) => {
+        if (world.books.get(id)?.imageId === NEW_IMAGE.ImageId) world.software().cutOff(id);
+      });
+      const Updating = { ...properties.Updating, OnFailure: 'rollback' };
+      await world.commit(etcd({ addresses, run: NEW_IMAGE, properties: { Updating } }));
+      await world.advance(180);
+      expect(isUp(world)).toBe(false);
+      await world.until('the old release serves', () => isUp(world), 300);
+    },
+    OUTAGE,
+  );
+
+  scenario(
     'is ended by a rollback that precedes its late volume',
     async (world) => {
       world.faults.add({ kind: 'slow-volume-release', ms: 360_000, times: 1 });
