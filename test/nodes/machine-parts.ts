@@ -4,14 +4,18 @@ const FLAVORS = ['etcd', 'zookeeper', 'mysql', 'swarm', 'postgres'];
 /** These suites run the examples of the flavor `cluster`. */
 const EXAMPLES = /valkey|mongodb|nats|cluster-examples/;
 
-/** PostgreSQL has too many suites for one part, so those of its archive have their own. */
+/** PostgreSQL has too many suites for one part, so those of its archive and of its replicas have their own. */
 const ARCHIVE = /postgres-(?:archive|damage|expiry|large)/;
+const REPLICAS = /postgres-(?:members|stale)/;
 
-export const MACHINE_PARTS = [...FLAVORS, 'archive', 'examples', 'other'];
+export const POSTGRES_PARTS = ['postgres', 'archive', 'replicas'];
+
+export const MACHINE_PARTS = [...FLAVORS, 'archive', 'replicas', 'examples', 'other'];
 
 /** The part that runs a slow suite, by its file's name. A suite that names several flavors belongs to `other`, which reads all of them. */
 export const machinePartOf = (file: string): string => {
   if (ARCHIVE.test(file)) return 'archive';
+  if (REPLICAS.test(file)) return 'replicas';
   const [flavor, another] = FLAVORS.filter((name) => file.includes(name));
   if (flavor !== undefined && another === undefined) return flavor;
   return EXAMPLES.test(file) ? 'examples' : 'other';
