@@ -1,6 +1,7 @@
 /** A user's own health check judges a member of another config once that member has passed it (docs/internals/protocol/health.md#health-checks). */
 
 import { InvalidInputError, NotFoundError } from '../../core/base/errors.js';
+import type { InstanceId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { failedBeforeSilence } from '../../core/member/apply-health.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
@@ -15,8 +16,8 @@ export interface OwnCheck {
   readonly id: string;
   /** A rollout may replace outdated members now. */
   readonly isReplacing: boolean;
-  /** The hashes of other configs that were only ever declared with this check, and with no longer grace than today's. */
-  readonly sharedBy?: readonly string[];
+  /** The members that were booting at the last commit, if their config has always had this check and at most today's grace. */
+  readonly launchedWith?: ReadonlySet<InstanceId>;
 }
 
 /** `undefined` if the revision has no such check. */
@@ -41,7 +42,11 @@ export const ownCheckFor = async (
   const check = ownCheckOf(runtime, revision, rollout);
   if (check === undefined) return undefined;
   const { id, configHash: declared, repair } = revision.spec;
-  const hashes = new Set(records.filter(isNew).map(({ configHash }) => configHash));
+  const committedAt = history[0]?.at ?? 0;
+  const booting = records.filter(
+    (it) => !it.everHealthy && it.adoptedUnder === undefined && it.launchedAt <= committedAt,
+  );
+  const hashes = new Set(booting.map(({ configHash }) => configHash));
   const entries = history.filter(({ configHash }) => configHash !== declared && hashes.has(configHash));
   const sharedBy = new Set(entries.map(({ configHash }) => configHash));
   const isAsStrict = (former: Revision) =>
@@ -50,19 +55,17 @@ export const ownCheckFor = async (
     const former = await loadRevision(runtime, { id, specHash, revision: number }).catch(unlessUnreadable);
     if (former === undefined || !isAsStrict(former)) sharedBy.delete(configHash);
   }
-  return { ...check, sharedBy: [...sharedBy] };
+  const judged = booting.filter(({ configHash }) => configHash !== undefined && sharedBy.has(configHash));
+  return { ...check, launchedWith: new Set(judged.map((it) => it.id)) };
 };
-
-const isNew = ({ everHealthy, adoptedUnder }: InstanceRecord): boolean =>
-  !everHealthy && adoptedUnder === undefined;
 
 const unlessUnreadable = (error: unknown): undefined => {
   if (error instanceof InvalidInputError || error instanceof NotFoundError) return undefined;
   throw error;
 };
 
-const isJudgedBy = (record: InstanceRecord, { id, sharedBy = [] }: OwnCheck): boolean =>
-  record.passedChecks?.includes(id) || (isNew(record) && sharedBy.some((it) => it === record.configHash));
+const isJudgedBy = (record: InstanceRecord, { id, launchedWith }: OwnCheck): boolean =>
+  record.passedChecks?.includes(id) || launchedWith?.has(record.id) === true;
 
 export const ownCheckFacts = (
   record: InstanceRecord,
