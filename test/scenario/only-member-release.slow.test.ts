@@ -56,6 +56,39 @@ describe('a release that adds AllowQuorumLoss, and fails the check of its target
     });
 });
 
+scenario(
+  'a rollback keeps an only successor that serves while its agent is silent, and offers its termination',
+  async (world) => {
+    const properties = { Updating: { ...LOSS, HealthTimeout: '4m', OnFailure: 'rollback' } };
+    await found(world, etcd({ addresses: ADDRESS, properties }));
+    const silent: string[] = [];
+    world.cloud.ec2.onBoot(({ id }) => {
+      if (world.books.get(id)?.imageId !== NEW_IMAGE.ImageId) return;
+      silent.push(id);
+    });
+    const nodes = world.software();
+    world.cloud.ssm.useNodes({
+      runOnNode: nodes.runOnNode,
+      managed: (ids) =>
+        nodes
+          .managed(ids)
+          .map((it) => (silent.includes(it.instanceId) ? { ...it, pingStatus: 'ConnectionLost' } : it)),
+    });
+    await world.commit(etcd({ addresses: ADDRESS, run: NEW_IMAGE, properties }));
+    await world.advance(900);
+    expect((await world.record(GROUP)).rollout?.isRollback).toBe(true);
+    expect([world.members(GROUP).map(({ id }) => id), isUp(world)]).toEqual([silent, true]);
+    const { out } = await holdfast(world, 'status');
+    expect(out.replace(/\s+/g, ' ')).toMatch(
+      new RegExp(`terminate ${silent[0]};.* only if no server is running`),
+    );
+    silent.forEach(world.others.terminate);
+    await world.settle(GROUP, 900);
+    expect([world.members(GROUP).some(isRelease), isUp(world)]).toEqual([false, true]);
+  },
+  OUTAGE,
+);
+
 describe('a release that kills the only server', () => {
   const addresses = ADDRESS;
   /** @returns the volumes that the release has had. */
@@ -82,24 +115,6 @@ describe('a release that kills the only server', () => {
         },
         OUTAGE,
       );
-
-  scenario(
-    'is ended by the OnFailure that it adds, if it also keeps its node from answering',
-    async (world) => {
-      const properties = { Updating: { ...LOSS, HealthTimeout: '4m' } };
-      await found(world, etcd({ addresses, properties }));
-      killsServers(world, isRelease);
-      world.cloud.ec2.onBoot(({ id }) => {
-        if (world.books.get(id)?.imageId === NEW_IMAGE.ImageId) world.software().cutOff(id);
-      });
-      const Updating = { ...properties.Updating, OnFailure: 'rollback' };
-      await world.commit(etcd({ addresses, run: NEW_IMAGE, properties: { Updating } }));
-      await world.advance(180);
-      expect(isUp(world)).toBe(false);
-      await world.until('the old release serves', () => isUp(world), 300);
-    },
-    OUTAGE,
-  );
 
   scenario(
     'is ended by a rollback that precedes its late volume',

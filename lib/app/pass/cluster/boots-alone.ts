@@ -1,13 +1,11 @@
 import type { ClusterView } from '../../../core/cluster/cluster.js';
 import { isFailedSuccessor } from '../../../core/cluster/lone-member.js';
 import { hasJoined } from '../../../core/cluster/shared-cluster.js';
-import type { GroupRecord } from '../../../core/group/group-record.js';
 import { type InstanceRecord, isPresent } from '../../../core/member/instance.js';
 import { bootDeadline } from '../../../core/member/standing.js';
 import { hasAnswered } from '../../../core/member/unreached.js';
 import { currentRollback } from '../../../core/revision/rollback-target.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
-import { placesWithData } from '../../../core/volumes/returning.js';
 import { runs } from '../../health/ask-health.js';
 import { oldMembers } from '../../health/ended-cluster.js';
 import { otherVoterGroups } from '../../other-groups.js';
@@ -19,7 +17,6 @@ import type { PassState } from '../pass-state.js';
  */
 export const bootsAlone = async (
   runtime: Runtime,
-  group: GroupRecord,
   revision: Revision,
   others: readonly InstanceRecord[],
   proving: readonly InstanceRecord[],
@@ -30,11 +27,10 @@ export const bootsAlone = async (
   const { onFailure, healthTimeoutSeconds: graceSeconds } = revision.spec.updating;
   const isOverdue = (it: InstanceRecord) =>
     runtime.clock.now() >= bootDeadline(it, { graceSeconds, proving: true });
-  const rollsBack =
-    onFailure === 'rollback' ||
-    (currentRollback(group) !== undefined && placesWithData(group, revision).size > 0);
-  const isKept = (it: InstanceRecord) => !(rollsBack && isFailedSuccessor(revision, it));
+  const isKept = (it: InstanceRecord) => onFailure !== 'rollback' || !isFailedSuccessor(revision, it);
   if (proving.some((it) => runs(it) && isOverdue(it) && isKept(it))) return false;
+  // A silent node may be serving clients.
+  if (proving.some((it) => runs(it) && isFailedSuccessor(revision, it) && !hasAnswered(it))) return false;
   return hasOwnCluster(runtime, revision);
 };
 

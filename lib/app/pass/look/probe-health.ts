@@ -51,7 +51,7 @@ export const probeHealth = async (
     runtime,
     revision,
     records,
-    (await bootsAlone(runtime, group, revision, records, beside)) ? [] : beside,
+    (await bootsAlone(runtime, revision, records, beside)) ? [] : beside,
     clock.now(),
     group,
     occasion,

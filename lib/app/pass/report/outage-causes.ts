@@ -13,7 +13,7 @@ import type { PassState } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
 import { impairedAmong } from './impaired-hosts.js';
 import { neverFormatted } from './never-formatted.js';
-import { failedHosts, lateBoots } from './way-back.js';
+import { failedHosts, lateBoots, silentSuccessor } from './way-back.js';
 
 const SYMPTOMS: readonly ProblemName[] = ['cluster down', 'no majority', 'health unknown'];
 
@@ -52,6 +52,8 @@ const betterCause = async (
   if (hosts !== undefined) return (given) => ({ ...given, failedHosts: hosts });
   const late = lateBoots(state);
   if (late !== undefined) return (given) => ({ ...given, lateBoots: late });
+  const silent = await silentSuccessor(state);
+  if (silent !== undefined) return instead({ kind: 'servers-down', unreached: silent, instances: silent });
   const cause =
     (await neverFounded(state)) ?? (names.includes('cluster down') ? undefined : await loneServerDown(state));
   return cause && instead(cause);
