@@ -153,6 +153,8 @@ describe('an outdated member', () => {
         world.members(ID).find((it) => it.imageId !== run.ImageId && !old.includes(it.id));
       await world.until('a fallback', () => fallback() !== undefined, 600);
       const id = fallback()?.id;
+      await world.advance(2);
+      await world.commit(web({ run, properties: { Updating: { HealthTimeout: '5m' } } }));
       await world.advance(480);
       expect(idsOf(world)).toContain(id);
     },

@@ -16,7 +16,7 @@ export interface OwnCheck {
   readonly id: string;
   /** A rollout may replace outdated members now. */
   readonly isReplacing: boolean;
-  /** The members that were booting at the last commit, if their config has always had this check and at most today's grace. */
+  /** The booting members whose config was declared at their launch, if it has always had this check and at most today's grace. */
   readonly launchedWith?: ReadonlySet<InstanceId>;
 }
 
@@ -42,10 +42,9 @@ export const ownCheckFor = async (
   const check = ownCheckOf(runtime, revision, rollout);
   if (check === undefined) return undefined;
   const { id, configHash: declared, repair } = revision.spec;
-  const committedAt = history[0]?.at ?? 0;
-  const booting = records.filter(
-    (it) => !it.everHealthy && it.adoptedUnder === undefined && it.launchedAt <= committedAt,
-  );
+  const wasDeclared = ({ launchedAt, configHash }: InstanceRecord) =>
+    history.find(({ at }) => at <= launchedAt)?.configHash === configHash;
+  const booting = records.filter((it) => !it.everHealthy && it.adoptedUnder === undefined && wasDeclared(it));
   const hashes = new Set(booting.map(({ configHash }) => configHash));
   const entries = history.filter(({ configHash }) => configHash !== declared && hashes.has(configHash));
   const sharedBy = new Set(entries.map(({ configHash }) => configHash));
