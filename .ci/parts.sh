@@ -34,8 +34,8 @@ inputs_of() {
   [ "${#with[@]}" -eq 0 ] || git ls-files --stage -- "${with[@]}"
 }
 
-# hash_of NAME
-hash_of() { inputs_of "$1" | git hash-object --stdin | cut -c -12; }
+# hash_of NAME: covers the part's command and files, so that adding or splitting a part makes no other part due.
+hash_of() { { echo "${commands[$1]}" && inputs_of "$1"; } | git hash-object --stdin | cut -c -12; }
 
 # last_pass NAME: prints the part's row, if it has one.
 last_pass() { awk -F '\t' -v name="$1" '$1 == name' "$passes"; }

@@ -8,7 +8,7 @@ import { testFolder } from '../support/test-folder.js';
 
 const SCRIPT = `set -euo pipefail
 . .ci/parts.sh
-ignores='*.md' reads=read.md
+ignores='*.md slow' reads=read.md
 part good step sh -c 'echo ran good; eval "\${THEN:-}"'
 part bad step sh -c 'echo ran bad; false'
 part absent step printf 'ran absent\\nSKIPPED: no software\\n'
@@ -51,6 +51,12 @@ describe.runIf(process.platform === 'linux')('the slow suites', () => {
     expect(shell('touch read.md && bash slow --list').due).toBe('good bad absent');
     expect(shell('rm read.md && touch new && bash slow --list').due).toBe('good bad absent');
     expect(shell(`bash slow good >/dev/null && ${COMMIT} && bash slow --list`).due).toBe('bad absent');
+  });
+
+  it('make a part due when its own command changes, and not for that of another', () => {
+    const { shell } = afterFirstPass();
+    expect(shell("sed -i 's/ran bad/ran worse/' slow && bash slow --list").due).toBe('bad absent');
+    expect(shell("sed -i 's/ran good/ran well/' slow && bash slow --list").due).toBe('good bad absent');
   });
 
   it('keep only the latest pass of each part, and withdraw it after a failure', () => {
