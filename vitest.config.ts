@@ -21,9 +21,14 @@ const SLOW = 'test/**/*.slow.test.ts';
 /** CI leaves these slow files to `npm run test:slow`. */
 const LONG = [
   'test/advice/operator.slow.test.ts',
-  'test/scenario/outage-worst-cases.slow.test.ts',
+  'test/app/load/replay-pattern.slow.test.ts',
+  'test/config/any-document.slow.test.ts',
+  'test/docs/write-an-instance-plugin.slow.test.ts',
+  'test/examples/{aws-timings,examples}.slow.test.ts',
+  'test/infra/cluster/swarm-cluster.slow.test.ts',
+  'test/scenario/{cluster-of-one,cluster-shards,outage-worst-cases,rebalance,rollback-launches}.slow.test.ts',
   'test/scenario/{bad-document-cost,crashes,encryption,join,kept-*,interleavings*}.slow.test.ts',
-  'test/simulation/{pairs,regressions}.slow.test.ts',
+  'test/simulation/**/*.slow.test.ts',
 ];
 
 /** CI runs these on the Node of Lambda. The check for unused permissions needs all scenarios in one run. */
