@@ -141,24 +141,24 @@ describe('an outdated member', () => {
   scenario(
     'is not judged by the check while it boots in place of a failed release',
     async (world) => {
-      const first = await started(world);
+      await started(world);
       const old = idsOf(world);
       world.cloud.ec2.onBoot(({ id }) => {
         if (!old.includes(id)) world.software().kill(id);
       });
       await world.commit(web({ run, properties: { Updating: { HealthTimeout: '4m' } } }));
-      await world.advance(360);
-      world.others.terminate(idsOf(world).find((id) => old.includes(id)) ?? first);
       const fallback = () =>
         world.members(ID).find((it) => it.imageId !== run.ImageId && !old.includes(it.id));
       await world.until('a fallback', () => fallback() !== undefined, 600);
-      const id = fallback()?.id;
+      const id = fallback()?.id ?? '';
       await world.advance(2);
       await world.commit(web({ run, properties: { Updating: { HealthTimeout: '5m' } } }));
+      expect((await shown(world, id))?.Bucket).toBe('booting');
       await world.advance(480);
       expect(idsOf(world)).toContain(id);
     },
-    OPTIONS,
+    // The status checks keep the fallback booting until after the second commit.
+    { ...OPTIONS, cloud: { ...OPTIONS.cloud, timing: { checksMs: 180_000 } } },
   );
 
   scenario(
