@@ -89,6 +89,26 @@ scenario(
   OUTAGE,
 );
 
+scenario(
+  'a rollback without a drain keeps an only successor until its checks can run again',
+  async (world) => {
+    const Updating = { SkipBeforeInstanceDestroy: 'drain' };
+    await found(world, etcd({ addresses: ADDRESS, properties: { Updating } }));
+    const properties = { Updating: { ...Updating, ...LOSS } };
+    await world.commit(etcd({ addresses: ADDRESS, run: NEW_IMAGE, properties }));
+    const hasRelease = () => world.members(GROUP).some(isRelease);
+    await world.until('the successor', hasRelease, 600);
+    world.faults.add({ kind: 'deny', service: 'SSM', operation: 'SendCommand', forMs: 420_000 });
+    await world.advance(180);
+    await holdfast(world, `group rollback ${GROUP} --yes`);
+    await world.advance(180);
+    expect([hasRelease(), isUp(world)]).toEqual([true, true]);
+    killsServers(world, isRelease);
+    await world.until('the old release serves', () => !hasRelease() && isUp(world), 600);
+  },
+  OUTAGE,
+);
+
 describe('a release that kills the only server', () => {
   const addresses = ADDRESS;
   /** @returns the volumes that the release has had. */

@@ -5,6 +5,7 @@ import { type InstanceRecord, isPresent } from '../../../core/member/instance.js
 import { bootDeadline } from '../../../core/member/standing.js';
 import { hasAnswered } from '../../../core/member/unreached.js';
 import { currentRollback } from '../../../core/revision/rollback-target.js';
+import { isRolling } from '../../../core/rollout.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { runs } from '../../health/ask-health.js';
 import { oldMembers } from '../../health/ended-cluster.js';
@@ -29,8 +30,9 @@ export const bootsAlone = async (
     runtime.clock.now() >= bootDeadline(it, { graceSeconds, proving: true });
   const isKept = (it: InstanceRecord) => onFailure !== 'rollback' || !isFailedSuccessor(revision, it);
   if (proving.some((it) => runs(it) && isOverdue(it) && isKept(it))) return false;
-  // A silent node may be serving clients.
-  if (proving.some((it) => runs(it) && isFailedSuccessor(revision, it) && !hasAnswered(it))) return false;
+  // A silent node may be serving clients, and so may one whose check could not run.
+  const isUnheard = (it: InstanceRecord) => !hasAnswered(it) || it.checks?.failedCall !== undefined;
+  if (proving.some((it) => runs(it) && isFailedSuccessor(revision, it) && isUnheard(it))) return false;
   return hasOwnCluster(runtime, revision);
 };
 
@@ -52,6 +54,9 @@ export const withWithdrawn = async ({
   const [only, ...others] = records.filter(isPresent);
   if (only === undefined || others.length > 0 || !isFailedSuccessor(revision, only) || !hasAnswered(only))
     return cluster;
+  // Only a running rollout keeps `checks` current.
+  const isOnTrial = isRolling(group.rollout) && only.proving === group.rollout.id;
+  if (isOnTrial && only.checks?.failedCall !== undefined) return cluster;
   return (await hasOwnCluster(runtime, revision)) ? { ...cluster, withdrawn: only.id } : cluster;
 };
 
