@@ -71,15 +71,15 @@ const followBoth = (before: Scaled | undefined, input: ScaleInput): Scaled => {
   const alarms = raisedNow(before, input);
   // Capacity that an alarm added is removed only when the group may scale in and its load is known.
   const isBlind = held !== undefined || input.totals.some(isUnknown);
-  const isHolding =
-    alarms.some((alarm) => alarm.adds && !isOver(alarm, input)) || (isBlind && before?.lifted !== undefined);
+  const isRaised = alarms.some((alarm) => alarm.adds && !isOver(alarm, input));
+  const isHolding = isRaised || (isBlind && before?.lifted !== undefined);
   const from = withinLimits(before?.size ?? input.declared, limits);
   const due = rules.filter((rule) => isDue(rule, alarms, input));
   const raising = due.filter(({ adds }) => adds);
   const to =
     raisedBy(raising, from, input) ?? (hasLoad ? keptAt(before, raising, isHolding, from) : undefined);
   if (to !== undefined) {
-    const found = hasLoad ? largerOf(to, load, input) : to;
+    const found = hasLoad ? largerOf(to, load, input, isRaised ? undefined : held) : to;
     return withAlarms(found, alarms, found.size > from ? raising : [], now);
   }
   const lowering = due.filter(({ adds }) => !adds);
@@ -180,11 +180,18 @@ const keptAt = (
   return raising.length > 0 ? { size, since: before.since, because: before.because } : before.lifted?.to;
 };
 
-/** The larger of the alarm's size and the load's size applies. Both are kept in `lifted`. */
-const largerOf = (to: Sized, load: Scaled, { limits }: ScaleInput): Scaled => {
+/** The larger of the alarm's size and the load's size applies. Both are kept in `lifted`. `by` is what keeps it after the alarm. */
+const largerOf = (
+  to: Sized,
+  load: Scaled,
+  { limits, totals }: ScaleInput,
+  by: string | undefined,
+): Scaled => {
   const lifted = { ...to, size: withinLimits(to.size, limits) };
   const { size, since, because } = lifted.size >= load.size ? lifted : load;
-  return { size, since, because, lifted: { to, load } };
+  const need = load.kept?.need ?? load.size;
+  const isKept = by !== undefined && need < size && !totals.some(isUnknown);
+  return { size, since, because, lifted: { to, load }, ...(isKept && { kept: { need, by } }) };
 };
 
 const withAlarms = (

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type AlarmState, followAll, type ScaleInput } from '../../../lib/core/scaling/follow-rules.js';
 import { hasLoadChanged, isSameScaled } from '../../../lib/core/scaling/load-changed.js';
 import type { Total } from '../../../lib/core/scaling/load-source.js';
-import { type Scaled, smallerAt } from '../../../lib/core/scaling/scaled.js';
+import { type Scaled, sizeReason, smallerAt } from '../../../lib/core/scaling/scaled.js';
 import type { ScalingRule } from '../../../lib/core/spec/group-spec.js';
 import { count, MINUTE, NOON, percent } from '../../support/planner/planner-samples.js';
 
@@ -115,6 +115,20 @@ describe('followAll by rules alone', () => {
 
 describe('followAll by rules beside a load', () => {
   const track = TRACK;
+
+  it.each([
+    ['that an alarm has added', 2, 4],
+    ['that an alarm has held at the maximum', 10, 10],
+  ])('names the rollout that keeps a size %s, once the alarm is over', (_, from, size) => {
+    const minutes = [...lasting(1, 'A', 'O', 150), ...lasting(6, 'O', 'O', 150), ...lasting(1, 'O', 'O')];
+    const found = follow(minutes, from, { track, held: 'a rollout is under way' });
+    expect(found.map((it) => it.size)).toEqual(minutes.map(() => size));
+    expect(found.slice(-3).map(sizeReason)).toEqual([
+      found[0]?.because,
+      'its load needs 2, but a rollout is under way',
+      found[0]?.because,
+    ]);
+  });
 
   it('raises the current size, holds it until five minutes after the alarm, and then follows the load', () => {
     const found = follow([...lasting(4, 'A', 'O', 380), ...lasting(7, 'O', 'O', 380)], 4, { track });
