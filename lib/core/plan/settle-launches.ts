@@ -2,6 +2,7 @@ import type { Draft } from '../plan.js';
 import { isRolling } from '../rollout.js';
 import { hasBegun, type Wait } from '../wait.js';
 import { churnOf, churnProblem, isFailedLaunch } from './facts/churn.js';
+import { launchesFailing } from './facts/launch-problems.js';
 import { launchOrders, type Situation, sizeOf } from './facts/situation.js';
 import { standingPets } from './report/divergence.js';
 
@@ -15,12 +16,15 @@ export const settleLaunches = (plan: Draft, situation: Situation): Draft => {
     );
   if (!isUnsettled || group.watch !== 'watched' || wantsLaunch(plan, situation)) return plan;
   const status = { ...group.status, churn: { ...group.status.churn, settledAt: now.instant } };
-  const settled = churnOf({ ...situation, group: { ...group, status } });
-  const problem = churnProblem({ ...situation, churn: settled });
+  const after = { ...situation, group: { ...group, status } };
+  const settled = churnOf(after);
   return {
     ...plan,
     churn: settled?.stored,
-    problems: plan.problems.flatMap((it) => (it.name === 'churning' ? (problem ?? []) : it)),
+    problems: plan.problems.flatMap((it) => {
+      if (it.name === 'churning') return churnProblem({ ...situation, churn: settled }) ?? [];
+      return it.name === 'launches failing' ? (launchesFailing(after) ?? []) : it;
+    }),
   };
 };
 
