@@ -1,6 +1,9 @@
 # Runs a long list of suites in parts that can be resumed. The caller declares each with `part NAME COMMAND…`, and ends with
 # `run_parts "$@"`. A command can use the functions of `steps.sh`.
 
+export AWS_ENDPOINT_URL=http://127.0.0.1:9 AWS_EC2_METADATA_DISABLED=true AWS_REGION=eu-central-1
+export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test
+
 # The latest pass of each part: its name, the hash of its inputs, its seconds and the commit at which it ran. Git tracks this file.
 passes=.ci/slow-passes.tsv
 names=()
