@@ -2,7 +2,7 @@ import type { Instant } from '../base/ids.js';
 import { resolveAmount } from '../spec/amount.js';
 import type { Scaling, ScalingRule } from '../spec/group-spec.js';
 import { followLoad, type LoadInput } from './follow-load.js';
-import { isUnknown } from './load-source.js';
+import { isComplete, isUnknown } from './load-source.js';
 import type { RaisedAlarm, Scaled, Sized } from './scaled.js';
 import { lookingAhead, withinLimits } from './size-limits.js';
 
@@ -190,7 +190,8 @@ const largerOf = (
   const lifted = { ...to, size: withinLimits(to.size, limits) };
   const { size, since, because } = lifted.size >= load.size ? lifted : load;
   const need = load.kept?.need ?? load.size;
-  const isKept = by !== undefined && need < size && !totals.some(isUnknown);
+  const isBounded = totals.every((it) => typeof it === 'number' || isComplete(it));
+  const isKept = by !== undefined && need < size && isBounded;
   return { size, since, because, lifted: { to, load }, ...(isKept && { kept: { need, by } }) };
 };
 

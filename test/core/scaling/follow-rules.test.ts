@@ -120,12 +120,14 @@ describe('followAll by rules beside a load', () => {
     ['that an alarm has added', 2, 4],
     ['that an alarm has held at the maximum', 10, 10],
   ])('names the rollout that keeps a size %s, once the alarm is over', (_, from, size) => {
-    const minutes = [...lasting(1, 'A', 'O', 150), ...lasting(6, 'O', 'O', 150), ...lasting(1, 'O', 'O')];
+    const unbounded = [...lasting(1, 'O', 'O', { least: 150, isSettling: true }), ...lasting(1, 'O', 'O')];
+    const minutes = [...lasting(1, 'A', 'O', 150), ...lasting(6, 'O', 'O', 150), ...unbounded];
     const found = follow(minutes, from, { track, held: 'a rollout is under way' });
     expect(found.map((it) => it.size)).toEqual(minutes.map(() => size));
-    expect(found.slice(-3).map(sizeReason)).toEqual([
+    expect(found.slice(-4).map(sizeReason)).toEqual([
       found[0]?.because,
       'its load needs 2, but a rollout is under way',
+      found[0]?.because,
       found[0]?.because,
     ]);
   });
