@@ -121,7 +121,13 @@ export const keptMembers = ({ name, mount, flavor = {} }: Software) => {
         world.others.terminate(first);
         world.others.deleteVolume(volume?.id ?? '');
         await world.advance(600);
-        expect(idsOf(world, ID)).toHaveLength(2);
+        // The successor waits for the volume, and gets no empty one without consent.
+        expect(idsOf(world, ID)).toHaveLength(3);
+        expect(world.cloud.ec2.volumes().filter(({ attachment }) => attachment)).toHaveLength(2);
+        expect((await world.view(ID)).State).toMatchObject({
+          Condition: 'blocked',
+          Cause: expect.stringContaining(`holdfast volume forget ${ID} ${volume?.id}`),
+        });
         await world.api('Volume.Forget', { ID, Volume: volume?.id ?? '' });
         await world.settle(ID, 3_600);
         expect(instancesIn(truth(world))).toEqual(idsOf(world, ID));
