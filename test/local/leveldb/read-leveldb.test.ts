@@ -1,4 +1,13 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,12 +35,23 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const original = () => join(folder, 'db');
 
-/** What a process that is killed now would leave. */
-const copied = () => {
+/** LevelDB only creates, extends and deletes files, so their names and sizes show every change. */
+const listing = () =>
+  readdirSync(original())
+    .map((name) => `${name} ${statSync(join(original(), name), { throwIfNoEntry: false })?.size}`)
+    .join();
+
+/** Copies what a process that is killed now would leave. It starts again if a background compaction changed the folder meanwhile. */
+const copied = (): string => {
   const copy = join(folder, 'copy');
   rmSync(copy, { recursive: true, force: true });
-  cpSync(original(), copy, { recursive: true });
-  return copy;
+  const before = listing();
+  try {
+    cpSync(original(), copy, { recursive: true });
+  } catch (error) {
+    if (listing() === before) throw error;
+  }
+  return listing() === before ? copy : copied();
 };
 
 const expectSame = async (database: Database) => {
