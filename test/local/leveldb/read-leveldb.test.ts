@@ -35,7 +35,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const original = () => join(folder, 'db');
 
-/** LevelDB only creates, extends and deletes files, so their names and sizes show every change. */
+/** A compaction only creates, extends and deletes files, so their names and sizes show every change. */
 const listing = () =>
   readdirSync(original())
     .map((name) => `${name} ${statSync(join(original(), name), { throwIfNoEntry: false })?.size}`)
