@@ -1,7 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { isClusterParameter } from '../../lib/core/cluster/parameter-names.js';
+import { sourceFiles } from '../architecture/source-files.js';
+import { nodeAuthoriser } from '../nodes/support/node-profile.js';
 
 const FLAVORS = join(import.meta.dirname, '../../lib/flavors');
 
@@ -35,4 +37,29 @@ it('deletes with a cluster every parameter that a script writes', () => {
   );
   expect(written).toEqual(expect.arrayContaining(['ids/encryption', 'ids/ca.key', 'ids/stalled']));
   expect(written.filter((name) => !isClusterParameter(name))).toEqual([]);
+});
+
+describe('a real node of the tests', () => {
+  const write = (name: string) =>
+    nodeAuthoriser(
+      'Shop',
+      () => 'node-db-member',
+    )({
+      principal: 'node/i-0abc',
+      service: 'SSM',
+      operation: 'PutParameter',
+      input: { Name: `/holdfast/Shop/db/${name}` },
+    });
+
+  it('may write each parameter that an example names as its own', () => {
+    const names = sourceFiles(['examples'], /\.yaml$/).flatMap(
+      ({ text }) => text.match(/(?<=\$HOLDFAST_GROUP\/)ids\/[\w.-]+/g) ?? [],
+    );
+    expect(names).toContain('ids/mongodb-key');
+    expect(names.filter((name) => write(name) !== 'allow')).toEqual([]);
+  });
+
+  it('may write no other parameter that a destroy would keep', () => {
+    expect(write('ids/unlisted')).toEqual({ denied: expect.stringContaining('no destroy would delete it') });
+  });
 });
