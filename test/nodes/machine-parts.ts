@@ -2,7 +2,7 @@
 const FLAVORS = ['etcd', 'zookeeper', 'mysql', 'swarm', 'postgres'];
 
 /** These suites run the examples of the flavor `cluster`. */
-const EXAMPLES = /valkey|mongodb|nats|cluster-examples/;
+const EXAMPLES = /valkey|mongodb|nats|nomad|vault/;
 
 /** PostgreSQL has too many suites for one part, so those of its archive and of its replicas have their own. */
 const ARCHIVE = /postgres-(?:archive|damage|expiry|large)/;
