@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ROOT, sourceFiles } from '../architecture/source-files.js';
 import { MACHINE_PARTS, machinePartOf } from '../nodes/machine-parts.js';
@@ -92,6 +92,17 @@ describe.runIf(process.platform === 'linux')('the slow suites', () => {
     );
     expect(inputs).not.toContain('README.md');
     expect(inputs.includes('lib/flavors/swarm/boot.sh')).toBe(['swarm', 'examples', 'other'].includes(part));
+  });
+
+  it('have a part for each Kubernetes suite, which reads no other suite', () => {
+    const suites = sourceFiles(['test/nodes/kubernetes'], /\.test\.ts$/).map(({ path }) => path);
+    expect(suites).not.toEqual([]);
+    for (const suite of suites) {
+      const { stdout } = shellIn(ROOT)(`bash .ci/slow --inputs kubernetes-${basename(suite, '.test.ts')}`);
+      const inputs = stdout.split('\n');
+      expect(inputs.filter((path) => path.endsWith('.test.ts'))).toEqual([suite]);
+      expect(inputs).toContain('lib/flavors/kubernetes/boot.sh');
+    }
   });
 });
 
