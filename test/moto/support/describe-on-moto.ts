@@ -34,12 +34,15 @@ export function describeOnMoto(
       return server;
     };
     story((title, act) => {
-      it(title, async ({ skip }) => {
+      it(title, async ({ skip, onTestFailed }) => {
         if (failed) skip('a step before it failed');
+        // A step that times out throws nothing.
+        onTestFailed(() => {
+          failed = true;
+        });
         try {
           await act();
         } catch (error) {
-          failed = true;
           const complaints = running().complaints().slice(-10).join('\n');
           if (error instanceof Error)
             error.message += `\nlogs are in ${running().folder}; the server said:\n${complaints}`;
