@@ -69,12 +69,14 @@ load_verdicts() {
 # store_verdicts: fails unless the archive has all that the reader has found.
 store_verdicts() { [ ! -s $Work/read ] || { gzip <$Work/verdicts >$Work/stored.gz && put "$Folder/verdicts.gz" $Work/stored.gz >/dev/null; }; }
 
-# start_reader: reads the span's objects that have no verdict. An object that could not be read waits for an hour.
+# start_reader: reads the span's objects that have no verdict. An object that could not be read waits for an hour. A unit does not inherit
+# this script's locale. pgBackRest's errors quote damaged bytes, and grep withholds a line that is not valid in its locale (grep(1),
+# `--binary-files`).
 start_reader() {
   awk -v since=$((EPOCHSECONDS - 3600)) 'FILENAME == ARGV[1] { if ($3 != "unread" || $4 > since) known[$1] = 1; next } !known[$1]++' \
     $Work/verdicts $Work/span >$Work/queue || return
   [ ! -s $Work/queue ] || systemd-run -q --collect --unit=$Reader --description='Reads the archive back' --uid=postgres --nice=19 \
-    -p CPUWeight=10 -p RuntimeDirectory=$Reader --working-directory=/run/$Reader -E Wal=$Wal --expand-environment=no \
+    -p CPUWeight=10 -p RuntimeDirectory=$Reader --working-directory=/run/$Reader -E Wal=$Wal -E LC_ALL=C --expand-environment=no \
     -p StandardInput=file:$Work/queue -p StandardOutput=append:$Work/read -p StandardError=journal \
     bash -c "$(declare -f reading unread read_backup is_intact read_wal read_back); read_back"
 }

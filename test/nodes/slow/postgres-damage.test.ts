@@ -120,6 +120,15 @@ describeOnNodes("the proof of PostgreSQL's archive", () => {
     expect(await proving()).toEqual(broken());
   });
 
+  it("begins after a base backup whose manifest has a byte that pgBackRest's error quotes, and that is not UTF-8", async () => {
+    const copies = (await keys(/F\/backup\.manifest/)).slice(0, 2);
+    const content = await get(copies[0] ?? expect.fail());
+    content[content.indexOf('"size":') + '"size"'.length] = 0xff;
+    repair = await damage('deleted', ...copies);
+    for (const key of copies) await set(key, content);
+    expect(await proveRead()).toEqual(broken());
+  });
+
   it.each<[Damage, string]>([
     ['deleted', '00000003'],
     ['junk', '00000004'],
