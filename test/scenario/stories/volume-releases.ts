@@ -34,9 +34,9 @@ const fewestHealthy = async (world: World, minutes: number): Promise<number> => 
 };
 
 /** The release finds no capacity, so its first pet returns with the earlier revision. */
-const failRelease = async (world: World, name: string | undefined) => {
+const failRelease = async (world: World, name: string | undefined, ids: readonly string[] = [A, B]) => {
   world.faults.add({ kind: 'no-capacity', instanceType: 't3.medium' });
-  await world.commit(db([A, B], name, { InstanceType: 't3.medium' }), { Confirm: true });
+  await world.commit(db(ids, name, { InstanceType: 't3.medium' }), { Confirm: true });
   await world.advance(1800);
 };
 
@@ -70,6 +70,34 @@ export const volumeReleases = () =>
         },
         alone,
       );
+
+      for (const successor of ['a new one', 'its copy'] as const)
+        scenario(
+          `gives a pet that returns with its old revision ${successor} once the ${how} volume is forgotten`,
+          async (world) => {
+            // B leaves the volume that serves as the copy.
+            if (successor === 'its copy') await settled(world, db([A, B], 'data'));
+            await settled(world, db([A], 'data'));
+            await world.advance(600);
+            const [lost, copy] = [A, B].map((slot) =>
+              volumesNamed(world, 'data').find(({ tags }) => tags['infrakit.logical_id'] === slot),
+            );
+            const { id, tags } = lost ?? expect.fail('there is no volume');
+            world.others.terminate(world.members('db')[0]?.id ?? '');
+            world.others.deleteVolume(id);
+            await failRelease(world, between, [A]);
+            expect((await world.view('db')).Reasons.join('\n')).toContain(`holdfast volume forget db ${id}`);
+            if (copy) world.others.tagVolume(copy.id, tags);
+            await world.advance(60);
+            await world.api('Volume.Forget', { ID: 'db', Volume: id });
+            await world.advance(600);
+            expect(await fewestHealthy(world, 1)).toBe(1);
+            expect(volumesNamed(world, 'data')).toMatchObject([
+              { ...(copy && { id: copy.id }), state: 'in-use', formats: 1 },
+            ]);
+          },
+          alone,
+        );
     }
 
     scenario(

@@ -6,7 +6,6 @@ import { readCommands } from '../follow-commands.js';
 import { type PassState, saveGroup } from '../pass-state.js';
 import { orRetryLater } from '../unless-call-fails.js';
 import { settleVolumes } from '../volumes/create-volumes.js';
-import { hasVolumes } from '../volumes/look-at-volumes.js';
 import { type Issued, issueLaunches, lookForLaunched } from './launch.js';
 import { destroyReturned } from './plugin-destroys.js';
 import { startWarm } from './start-warm.js';
@@ -20,7 +19,7 @@ const NOTHING: Issued = { anyOpen: false, throttled: false };
  * instances that were already launched are found by client token.
  */
 export const settleOrders = async (state: PassState): Promise<Issued> => {
-  if (hasVolumes(state)) await settleVolumes(state);
+  if (state.volumes !== undefined) await settleVolumes(state);
   await destroyReturned(state);
   if (state.group.orders.length === 0) return NOTHING;
   await publishOrderEvents(state);
