@@ -1,9 +1,10 @@
 /**
- * Every parameter that a flavor writes, relative to its cluster's path. A destroy deletes these, and the tests allow a node no others:
+ * Every parameter that a flavor writes, relative to its cluster's path. A destroy deletes these, and the tests allow a flavor no others:
  * the next cluster of that name would inherit them. A folder is not deleted whole, because a control plane `Shop/Blue` can exist beside
  * the cluster `Blue` of `Shop`.
  *
  * PostgreSQL's passwords and CA are outside the path, and outlast a destroy together with the volumes and clients that use them.
+ * A parameter that a user's script writes, such as `ids/mongodb-key` in `examples/mongodb.yaml`, also outlasts a destroy.
  */
 const NAMES = [
   // The instance that founds the cluster. The first writer wins.
