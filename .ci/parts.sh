@@ -4,7 +4,8 @@
 export AWS_ENDPOINT_URL=http://127.0.0.1:9 AWS_EC2_METADATA_DISABLED=true AWS_REGION=eu-central-1
 export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test
 
-# The latest pass of each part: its name, the hash of its inputs, its seconds and the commit at which it ran. Git tracks this file.
+# The latest pass of each part: its name, the hash of its inputs, its seconds, the commit at which it ran, and `retried` if a test
+# passed only on its second try. Git tracks this file.
 passes=.ci/slow-passes.tsv
 names=()
 declare -A commands ignored tested
@@ -55,7 +56,7 @@ store_pass() {
 
 # run_part NAME: fails if the part does. A failure withdraws the part's pass.
 run_part() {
-  local from=$SECONDS commit hash
+  local from=$SECONDS commit hash mark=''
   commit=$(git rev-parse --short=8 HEAD)
   take_snapshot
   hash=$(hash_of "$1")
@@ -70,7 +71,8 @@ run_part() {
   elif [ "$hash" != "$(hash_of "$1")" ]; then
     outcomes+=("$1: its files changed while it ran")
   else
-    store_pass "$1" "$(printf '%s\t%s\t%s s\t%s' "$1" "$hash" $((SECONDS - from)) "$commit")"
+    if grep -q '^AGAIN' "$output"; then mark=$'\tretried'; fi
+    store_pass "$1" "$(printf '%s\t%s\t%s s\t%s%s' "$1" "$hash" $((SECONDS - from)) "$commit" "$mark")"
   fi
 }
 

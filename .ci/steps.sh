@@ -87,8 +87,8 @@ test_suite() {
     printf 'AGAIN: %d failed, and are run once more at the end\n' "$bad"
     printf '%s\0' "$@" >"$report.command"
     printf '%s' "$PATH" >"$report.path"
-    # That is checked of the whole run, so no second try of some files would show it again.
-    bad="$(grep -c -m 1 'the policies allow what no scenario uses' "$log" || true)"
+    # These fail the whole run, so a retry of some files would hide them. A worker that dies is an unhandled error.
+    bad="$(grep -c -m 1 -E 'the policies allow what no scenario uses|Vitest caught [0-9]+ unhandled error' "$log" || true)"
   fi
   [ "$bad" -eq 0 ] || printf 'FAILED: %s\n' "$*"
   record_result $((SECONDS - from)) "$good" "$bad" "$*"

@@ -67,6 +67,12 @@ describe.runIf(process.platform === 'linux')('the slow suites', () => {
     expect(passes()).toBe('');
   });
 
+  it('mark a pass that needed a retry', () => {
+    const { shell, passes } = afterFirstPass();
+    expect(shell("THEN='echo AGAIN: 1 failed' bash slow good").due).toBe('bad absent');
+    expect(passes()).toMatch(/^good\t.*\tretried\n$/);
+  });
+
   it('do not keep a pass whose files changed while it ran', () => {
     const { shell } = afterFirstPass();
     const line = "touch new && THEN='touch later' bash slow good >/dev/null; rm later; bash slow --list";
@@ -117,3 +123,19 @@ it.runIf(process.platform === 'linux').each(["'1 = 1' '1 = 2'", "'1 = 2' '1 = 1'
     expect([status, stdout.trim().split('\n').at(-1)]).toEqual([1, '1 passed, 1 failed']);
   },
 );
+
+it.runIf(process.platform === 'linux').each([
+  ['passes', '', 0],
+  ['fails if another worker has died', "process.kill(process.pid, 'SIGKILL')", 1],
+])('a suite with a test that passes on its retry %s', (_, other, status) => {
+  const folder = testFolder();
+  const write = (name: string, body: string) =>
+    writeFileSync(join(folder, `${name}.test.js`), `import fs from 'node:fs'; it('a', () => { ${body} });`);
+  const mark = JSON.stringify(join(folder, 'tried'));
+  write('flaky', `if (!fs.existsSync(${mark})) { fs.writeFileSync(${mark}, ''); throw new Error('once'); }`);
+  write('other', other);
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ scripts: { test: 'vitest run --globals' } }));
+  const suite = `env PATH="$PWD/node_modules/.bin:$PATH" npm -s --prefix '${folder}' test`;
+  const result = shellIn(ROOT)(`set -euo pipefail; . .ci/steps.sh; test_suite 1 ${suite}; finish`);
+  expect(result).toMatchObject({ status, stdout: expect.stringContaining('AGAIN: 1 failed') });
+});
