@@ -9,11 +9,13 @@ const [A] = PET_ADDRESSES;
 const instance = { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } };
 
 /** A pet, and a restored snapshot of its volume that has the same tags. */
-const withCopy = async (world: World) => {
-  await world.commit(pets('db', [A], { instance }));
-  await world.settle('db');
+const withCopy = async (world: World, document = pets('db', [A], { instance })) => {
+  await world.commit(document);
+  await world.settle('db', 3600);
   await world.advance(360);
-  const own = world.cloud.ec2.volumes()[0] ?? expect.fail('there is no volume');
+  const own =
+    world.cloud.ec2.volumes().find(({ tags }) => tags['infrakit.logical_id'] === A) ??
+    expect.fail('there is no volume');
   const Tags = Object.entries(own.tags).map(([Key, Value]) => ({ Key, Value }));
   const created = world.cloud.clients('user').ec2.send(
     new CreateVolumeCommand({
@@ -31,6 +33,30 @@ const inUse = (world: World) =>
 
 export const volumeCopies = () =>
   describe('a copy that has the tags of a volume', () => {
+    scenario(
+      'does not start before the current members of a cluster whose paused release renames the volume',
+      async (world) => {
+        const etcd = (name: string, run = {}) => {
+          const Volumes = { [name]: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20 } } };
+          return pets('db', PET_ADDRESSES, { plugin: 'etcd', flavor: {}, instance: { Volumes }, run });
+        };
+        const { own, copy } = await withCopy(world, etcd('data'));
+        world.faults.add({ kind: 'no-capacity', instanceType: 't3.medium' });
+        await world.commit(etcd('other', { InstanceType: 't3.medium' }), { Confirm: true });
+        await world.advance(1500);
+        await world.api('Group.Freeze', { ID: 'db', Reason: 'restoring' });
+        for (const { id } of world.members('db')) world.others.terminate(id);
+        world.others.deleteVolume(own.id);
+        await world.advance(120);
+        await world.api('Volume.Forget', { ID: 'db', Volume: own.id });
+        await world.api('Group.Thaw', { ID: 'db' });
+        await world.advance(1200);
+        expect((await world.record('db')).status.healthy).toBe(2);
+        expect(inUse(world)).not.toContain(copy);
+      },
+      { alone: true, models: true },
+    );
+
     scenario(
       'is marked in the list, and the pet returns on the recorded volume',
       async (world) => {

@@ -101,6 +101,27 @@ export const volumeReleases = () =>
     }
 
     scenario(
+      'resumes a release that needs no volume while DescribeVolumes is denied',
+      async (world) => {
+        await settled(world, db([A], 'data'));
+        await world.advance(600);
+        const { id } = volumesNamed(world, 'data')[0] ?? expect.fail('there is no volume');
+        world.others.terminate(world.members('db')[0]?.id ?? '');
+        world.others.deleteVolume(id);
+        await failRelease(world, undefined, [A]);
+        await world.api('Group.Freeze', { ID: 'db', Reason: 'restoring' });
+        await world.api('Volume.Forget', { ID: 'db', Volume: id });
+        world.faults.clear();
+        world.faults.add({ kind: 'deny', operation: 'DescribeVolumes' });
+        await world.api('Group.Thaw', { ID: 'db' });
+        await world.api('Group.Resume', { ID: 'db' });
+        await world.advance(900);
+        expect(await fewestHealthy(world, 1)).toBe(1);
+      },
+      alone,
+    );
+
+    scenario(
       'keeps a new volume from a pet that returns with its old revision',
       async (world) => {
         await settled(world, db([A, B]));
