@@ -122,6 +122,33 @@ export const volumeReleases = () =>
     );
 
     scenario(
+      'starts no empty member of a cluster once its removed volumes are all forgotten',
+      async (world) => {
+        const etcd = (instance = {}, run = {}) =>
+          pets('db', PET_ADDRESSES, { plugin: 'etcd', flavor: {}, instance, run });
+        await settled(
+          world,
+          etcd({ Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20 } } } }),
+        );
+        await world.advance(600);
+        world.faults.add({ kind: 'no-capacity', instanceType: 't3.medium' });
+        await world.commit(etcd({}, { InstanceType: 't3.medium' }), { Confirm: true });
+        await world.advance(1500);
+        await world.api('Group.Freeze', { ID: 'db', Reason: 'restoring' });
+        for (const { id } of world.members('db')) world.others.terminate(id);
+        const lost = volumesNamed(world, 'data').map(({ id }) => id);
+        for (const id of lost) world.others.deleteVolume(id);
+        await world.advance(120);
+        for (const Volume of lost) await world.api('Volume.Forget', { ID: 'db', Volume });
+        await world.api('Group.Thaw', { ID: 'db' });
+        await world.advance(1200);
+        expect(lost).toHaveLength(3);
+        expect(volumesNamed(world, 'data')).toEqual([]);
+      },
+      { ...alone, models: true },
+    );
+
+    scenario(
       'keeps a new volume from a pet that returns with its old revision',
       async (world) => {
         await settled(world, db([A, B]));

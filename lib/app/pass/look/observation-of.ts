@@ -103,14 +103,6 @@ export const earlierRevisions = async (state: PassState): Promise<readonly Revis
     : [...revisions, running];
 };
 
-/** The revisions other than the declared one that a pet can be launched from now. */
-export const fallbackRevisions = async (state: PassState): Promise<readonly Revision[]> => {
-  const { rollout } = state.group;
-  if (!isRolling(rollout) && !isHeld(rollout)) return [];
-  const steady = await steadyRevision(state);
-  return [...(steady === undefined ? [] : [steady]), ...(await earlierRevisions(state))];
-};
-
 const earlierRunning = async (state: PassState): Promise<Revision | undefined> => {
   const { group, revision, records } = state;
   const { entry, isDeclared } = runningRevision(group, revision, records) ?? {};

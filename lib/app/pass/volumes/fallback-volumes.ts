@@ -1,0 +1,15 @@
+import { isHeld, isRolling } from '../../../core/rollout.js';
+import type { DeclaredVolume } from '../../../core/volumes/volume.js';
+import { earlierRevisions, steadyRevision } from '../look/observation-of.js';
+import type { PassState } from '../pass-state.js';
+
+/**
+ * The volumes of the earlier revisions that a pet can return with during a rollout. A cluster has none: its guards know only the
+ * declared volumes, so a member with an empty or stale one would start before the members with current data.
+ */
+export const fallbackVolumes = async (state: PassState): Promise<readonly DeclaredVolume[]> => {
+  const { rollout } = state.group;
+  if (state.revision.quorum !== undefined || !(isRolling(rollout) || isHeld(rollout))) return [];
+  const revisions = [await steadyRevision(state), ...(await earlierRevisions(state))];
+  return revisions.some((it) => it?.quorum) ? [] : revisions.flatMap((it) => it?.volumes ?? []);
+};
