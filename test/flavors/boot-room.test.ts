@@ -7,7 +7,7 @@ import { optionalParts, withoutParts } from '../../lib/core/spec/optional-parts.
 import { OPTIONAL_LINE, packedUserData, withoutOptionalLines } from '../../lib/core/spec/user-data.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import type { FlavorContext, FlavorRegistry } from '../../lib/ports/flavor.js';
-import { LATEST_RELEASE } from '../released/releases.js';
+import { LATEST_RELEASE, RELEASES } from '../released/releases.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { releasedCode } from '../support/released.js';
 
@@ -91,12 +91,13 @@ it('measures every released flavor', async () => {
   expect([...Object.keys(PROPERTIES), 'combo'].sort()).toEqual([...known].sort());
 });
 
-describe.each(['0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '0.10.0'] as const)(
+describe.each(['0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '0.10.0', '0.11.0'] as const)(
   "the room that %s left for a user's script",
   (release) => {
     it.each(Object.entries(PROPERTIES))('is still there with %s', async (name, variants) => {
       const released = (await releasedCode(release)).flavorRegistry();
-      if (name === 'postgres' && release !== '0.10.0') return expect(released.known).not.toContain(name);
+      if (name === 'postgres' && RELEASES.indexOf(release) < RELEASES.indexOf('0.10.0'))
+        return expect(released.known).not.toContain(name);
       for (const properties of variants) {
         const now = new Map(sizes(flavorRegistry(), name, properties));
         const growth = sizes(released, name, properties).map(([form, bytes]) => ({

@@ -86,6 +86,7 @@ interface StateView {
     readonly Problems: readonly ProblemView[];
     readonly Notices?: readonly ProblemView[];
     readonly WaitsFor?: string;
+    readonly NoLeader?: true;
     readonly Since?: string;
     readonly KeptByFreeze?: string;
     readonly Cluster?: string;
@@ -300,6 +301,11 @@ interface GroupView {
         readonly Because?: string;
     };
     readonly Backup?: BackupView;
+    readonly RestoredFrom?: {
+        readonly From: string;
+        readonly Time?: string;
+        readonly Pending?: true;
+    };
     readonly Warm?: {
         readonly Ready: number;
         readonly Wanted: number;
@@ -491,6 +497,15 @@ interface ClusterReport {
     readonly ByLeader?: true;
     readonly Sharded?: true;
     readonly Members: readonly ClusterMemberView[];
+}
+interface GaugesView {
+    readonly Disks?: readonly {
+        readonly Mount: string;
+        readonly UsedBytes: number;
+        readonly FreeBytes: number;
+    }[];
+    readonly Synchronous?: true;
+    readonly LagBytes?: number;
 }
 interface SurvivorView {
     readonly ID: string;
@@ -717,6 +732,7 @@ interface Api {
             ID: string;
             SkipHooks?: boolean;
             Pretend?: boolean;
+            Together?: readonly string[];
         };
         result: {
             ID: string;
@@ -724,6 +740,9 @@ interface Api {
             Kept?: true;
             Retained?: readonly string[];
             Volumes?: readonly VolumeView[];
+            Warnings?: readonly string[];
+            RisksQuorum?: true;
+            KeepsParameters?: true;
         };
     };
     'Group.StopUpdate': {
@@ -737,6 +756,7 @@ interface Api {
     'Group.Resume': {
         params: Idempotent & {
             ID: string;
+            WithoutCanary?: boolean;
         };
         result: {
             ID: string;
@@ -996,12 +1016,12 @@ interface Api {
             Instances?: readonly string[];
         };
         result: {
-            Instances: readonly {
+            Instances: readonly ({
                 ID: string;
                 Health: string;
                 Reason: string;
                 Output?: string;
-            }[];
+            } & GaugesView)[];
             Cluster?: ClusterReport;
             Survivors?: readonly SurvivorView[];
             OtherGroups?: readonly string[];

@@ -834,11 +834,17 @@ interface PostgresRestore {
     readonly from: string;
     readonly time?: string;
 }
+interface PostgresParameterNames {
+    readonly caCertificate: string;
+    readonly password?: string;
+    readonly adminPassword?: string;
+}
 interface PostgresSoftwareProps {
     readonly version: number;
     readonly etcd: IStatefulGroup;
     readonly database?: string;
     readonly parameters?: Readonly<Record<string, string | number | boolean>>;
+    readonly packages?: readonly string[];
     readonly restore?: PostgresRestore;
 }
 
@@ -886,6 +892,7 @@ interface SoftwareFacts extends Partial<Pick<ClusterSoftwareProps, 'quorum' | 'l
     readonly parameters?: (stackTag: string, groupId: string) => {
         readonly members: readonly string[];
         readonly clients: readonly string[];
+        readonly names?: PostgresParameterNames;
     };
     readonly connect?: (group: IStatefulGroup) => void;
     readonly connectionString?: (group: IStatefulGroup) => string;
@@ -931,6 +938,7 @@ declare class StatefulGroup extends Construct implements IGrantable, IConnectabl
     readonly members: Readonly<Record<string, StatefulMember>>;
     readonly loadBalancer?: NetworkLoadBalancer;
     readonly connectionString?: string;
+    readonly parameterNames?: PostgresParameterNames;
     readonly role: IRole;
     readonly grantPrincipal: IPrincipal;
     readonly connections: Connections;
@@ -939,9 +947,10 @@ declare class StatefulGroup extends Construct implements IGrantable, IConnectabl
     readonly cluster: IStatefulGroup['cluster'];
     constructor(scope: Construct, id: string, props: StatefulGroupProps);
     allowClient(client: IConnectable & Partial<IGrantable>): void;
+    allowAdmin(admin: IConnectable & Partial<IGrantable>): void;
     attachToApplicationTargetGroup(targetGroup: IApplicationTargetGroup): LoadBalancerTargetProps;
     attachToNetworkTargetGroup(targetGroup: INetworkTargetGroup): LoadBalancerTargetProps;
 }
 
 export { ClusterGroup, ClusterNetwork, ControlPlane, Debian13Image, Group, InstanceGroup, NodeRole, PublishedPorts, Software, StatefulGroup, SwarmCluster };
-export type { AuditOptions, ClusterCommands, ClusterGroupProps, ClusterNetworkProps, ClusterNodes, ClusterRole, ClusterSoftwareProps, ControlPlaneProps, Debian13ImageProps, GroupProperties, GroupProps, InstanceGroupProps, LeaderCheck, NodeCluster, NodeRoleProps, PluginGroupProperties, PluginGroupProps, PostgresRestore, PostgresSoftwareProps, PublishedPortsProps, RootVolume, ServiceSoftwareProps, Signers, StatefulGroupProps, StatefulMember, SwarmClusterProps, SwarmWorkers, Team };
+export type { AuditOptions, ClusterCommands, ClusterGroupProps, ClusterNetworkProps, ClusterNodes, ClusterRole, ClusterSoftwareProps, ControlPlaneProps, Debian13ImageProps, GroupProperties, GroupProps, InstanceGroupProps, LeaderCheck, NodeCluster, NodeRoleProps, PluginGroupProperties, PluginGroupProps, PostgresParameterNames, PostgresRestore, PostgresSoftwareProps, PublishedPortsProps, RootVolume, ServiceSoftwareProps, Signers, StatefulGroupProps, StatefulMember, SwarmClusterProps, SwarmWorkers, Team };

@@ -42,6 +42,7 @@ export const PROPS: Broken<{
   NodeRoleProps: Accepted<Released.NodeRoleProps, Package.NodeRoleProps>;
   PluginGroupProperties: Accepted<Released.PluginGroupProperties, Package.PluginGroupProperties>;
   PluginGroupProps: Accepted<Released.PluginGroupProps, Package.PluginGroupProps, 'controlPlane' | 'team'>;
+  PostgresParameterNames: Accepted<Released.PostgresParameterNames, Package.PostgresParameterNames>;
   PostgresRestore: Accepted<Released.PostgresRestore, Package.PostgresRestore>;
   PostgresSoftwareProps: Accepted<Released.PostgresSoftwareProps, Package.PostgresSoftwareProps>;
   PublishedPortsProps: Accepted<Released.PublishedPortsProps, Package.PublishedPortsProps, 'network'>;
