@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
+import { ARCHIVE_PAGES_BELIEF, countArchivePages } from './archive-pages.js';
 import { isReadBack, keyScript } from './client-key.js';
 import { rowScript } from './client-row.js';
 import { unlessDenied } from './denial.js';
@@ -52,6 +53,7 @@ export async function playProduction(life: Life, region: string): Promise<void> 
         isReadBack: (output, value) => output.trim() === value,
       });
     });
+    await askByDocument(life, 'archivePages', () => countArchivePages(life, plane));
     await ask(life, 'firstBackup', async () => {
       await plane.holdfast(
         'group',
@@ -118,6 +120,7 @@ export const PRODUCTION_BELIEFS: readonly Belief[] = [
     expected: { is: READ_BACK },
     seen: ({ answers }) => answers.rowFromClient,
   },
+  ARCHIVE_PAGES_BELIEF,
   {
     name: 'first backup',
     says: 'a member writes a backup to S3 within twenty minutes of the deployment',

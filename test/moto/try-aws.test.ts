@@ -28,6 +28,7 @@ const OF_MODELS = [
   ...FILE_BELIEFS.map(({ name }) => ({ name, seen: 'no answer' })),
   { name: 'key from a client', seen: 'not read back' },
   { name: 'row from a client', seen: 'not read back' },
+  { name: 'pages of the archive', seen: 'not listed' },
   { name: 'first backup', seen: 'reported, but not in the bucket' },
 ];
 
