@@ -8,9 +8,10 @@ export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test
 # passed only on its second try. Git tracks this file.
 passes=.ci/slow-passes.tsv
 names=()
-declare -A commands ignored tested
+declare -A commands scopes ignored tested
 
-# The next parts read every file except the pathspecs in $ignores, and in spite of those the pathspecs in $reads.
+# The next parts read the pathspecs in $scope except those in $ignores, and in any case those in $reads.
+scope=.
 ignores=''
 reads=''
 
@@ -18,6 +19,7 @@ reads=''
 part() {
   names+=("$1")
   commands[$1]="$(printf '%q ' "${@:2}")"
+  scopes[$1]=$scope
   ignored[$1]=$ignores
   tested[$1]=$reads
 }
@@ -31,10 +33,11 @@ take_snapshot() {
 # inputs_of NAME: prints the mode, hash and path of each file that the part reads.
 inputs_of() {
   local -x GIT_INDEX_FILE=$snapshot
-  local without with
+  local within without with
+  read -ra within <<<"${scopes[$1]}"
   read -ra without <<<"${ignored[$1]} $passes"
   read -ra with <<<"${tested[$1]}"
-  git ls-files --stage -- . "${without[@]/#/:!}"
+  git ls-files --stage -- "${within[@]}" "${without[@]/#/:!}"
   [ "${#with[@]}" -eq 0 ] || git ls-files --stage -- "${with[@]}"
 }
 
@@ -76,13 +79,26 @@ run_part() {
   fi
 }
 
+# print_pass NAME: prints the part's row, and how many files of `lib` differ from the commit of its pass, if any do. A part reads only some
+# of them, so its pass need not be one of today's code.
+print_pass() {
+  local row changed
+  row=$(last_pass "$1")
+  if ! changed=$(GIT_INDEX_FILE=$snapshot git diff --cached --name-only "$(cut -f 4 <<<"$row")" -- lib 2>/dev/null | wc -l); then
+    row+=$'\tthis clone lacks that commit'
+  elif ((changed > 0)); then
+    row+=$'\t'"changed files of lib since then: $changed"
+  fi
+  echo "$row"
+}
+
 # Prints the parts that have passed with today's files, why others have not in this run, and the parts that are due.
 print_parts() {
   local name due=()
   take_snapshot
   echo
   for name in "${names[@]}"; do
-    if is_due "$name"; then due+=("$name"); else last_pass "$name"; fi
+    if is_due "$name"; then due+=("$name"); else print_pass "$name"; fi
   done
   [ "${#outcomes[@]}" -eq 0 ] || printf '%s\n' "${outcomes[@]}"
   echo "due: ${due[*]:-none}"

@@ -67,6 +67,34 @@ describe.runIf(process.platform === 'linux')('the slow suites', () => {
     expect(passes()).toBe('');
   });
 
+  it('list how many files of lib have changed since a pass that is still valid', () => {
+    const { shell } = afterFirstPass();
+    expect(shell('bash slow --list').stdout).not.toContain('since then');
+    const { stdout, due } = shell('mkdir lib && touch lib/a.md lib/b.md && bash slow --list');
+    expect(due).toBe('bad absent');
+    expect(stdout).toMatch(/^good\t.*\tchanged files of lib since then: 2$/m);
+  });
+
+  it.each([
+    ['machines-mysql', 'lib/app/health/ask-health.ts', 'lib/infra/group.ts'],
+    ['kubernetes-cluster', 'lib/app/pass/drain/drain.ts', 'lib/core/plan/plan-group.ts'],
+    ['docker', 'lib/plugin/index.ts', 'lib/flavors/node/node.sh'],
+    ['moto', 'lib/infra/group.ts', 'lib/core/plan/plan-group.ts'],
+    ['try-aws', 'test/account/main.ts', 'lib/flavors/node/node.sh'],
+    ['terraform', 'bin/build/template-stack.ts', 'test/account/main.ts'],
+  ])('make %s due for a new version and for %s, but not for %s or the console', (part, read, unread) => {
+    const inputs = shellIn(ROOT)(`bash .ci/slow --inputs ${part}`).stdout.split('\n');
+    expect(inputs).toEqual(expect.arrayContaining(['package.json', 'package-lock.json', read]));
+    expect(inputs.filter((path) => path === unread || path.startsWith('lib/console/'))).toEqual([]);
+  });
+
+  it.each(['thorough', 'fixed-seeds', 'bench'])('make %s due for any file of lib', (part) => {
+    const inputs = shellIn(ROOT)(`bash .ci/slow --inputs ${part}`).stdout.split('\n');
+    expect(inputs).toEqual(
+      expect.arrayContaining(sourceFiles(['lib'], /\.(?:ts|sh)$/).map(({ path }) => path)),
+    );
+  });
+
   it('mark a pass that needed a retry', () => {
     const { shell, passes } = afterFirstPass();
     expect(shell("THEN='echo AGAIN: 1 failed' bash slow good").due).toBe('bad absent');
