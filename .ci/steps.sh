@@ -145,6 +145,12 @@ install_node() {
   micromamba create --yes --quiet --prefix "$work/node-$1" --channel conda-forge "nodejs=$1"
 }
 
+# with_packages COMMAND…: first installs Debian's packages that tests need, where that is possible.
+with_packages() {
+  optional_step node --import tsx --eval "(await import('./test/nodes/support/install-packages.ts')).setup()"
+  "$@"
+}
+
 # on_node VERSION COMMAND…: runs it on that Node, if it was installed.
 on_node() {
   local -x PATH="$work/node-$1/bin:$PATH"
