@@ -23,6 +23,7 @@ import type { GroupStore } from '../../../lib/ports/group-store.js';
 import { type DeployedPlane, deployTemplate } from '../../support/scenario/scenario-deploy.js';
 import { planeTemplate } from '../../support/scenario/scenario-template.js';
 import { ApiError, type LogLine } from '../../support/world.js';
+import { type Aged, agedImage, agedNodes } from './aged-nodes.js';
 import { failHost } from './failed-host.js';
 import { instanceFiles } from './instance-files.js';
 import { nodeAuthoriser } from './node-profile.js';
@@ -54,6 +55,8 @@ export interface RealWorldOptions
   readonly sweepMs?: number;
   /** The clock never skips, so that a client gets the whole of each delay. */
   readonly realTime?: true;
+  /** Certificates expire after five minutes, and `world.aged` can slow the servers' starts and fill volumes. */
+  readonly aged?: true;
 }
 
 /** The control plane over real nodes, on a clock that skips ahead while the control plane only waits for it. */
@@ -63,6 +66,8 @@ export interface RealWorld {
   readonly plane: DeployedPlane;
   readonly store: GroupStore;
   readonly nodes: RealNodes;
+  /** @throws without the option `aged`. */
+  readonly aged: Aged;
   readonly logs: readonly LogLine[];
   /** Calls of nodes that their role did not allow, `i-1 GetParameter /name: why`. */
   readonly denials: readonly string[];
@@ -151,13 +156,16 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     realTime,
     ports = [],
     untuned,
+    aged,
     amis = {},
     image: first = DEFAULT_IMAGE,
     ...forNodes
   } = options;
-  let image = await built(first);
+  const aging = aged && agedNodes();
+  const build = (wanted: TestImage) => built(aged ? agedImage(wanted) : wanted);
+  let image = await build(first);
   const byAmi = new Map<string, typeof image>();
-  for (const [ami, own] of Object.entries(amis)) byAmi.set(ami, await built(own));
+  for (const [ami, own] of Object.entries(amis)) byAmi.set(ami, await build(own));
   const logs: LogLine[] = [];
   const denials: string[] = [];
   const problems: string[] = [];
@@ -222,7 +230,11 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     impairedMs: 2_000,
     ...forNodes,
     environment: { ...(untuned ? {} : ENVIRONMENT), ...forNodes.environment },
-    files: { ...instanceFiles(cloud.ec2.world().subnets.map(({ cidr }) => cidr)), ...forNodes.files },
+    files: {
+      ...instanceFiles(cloud.ec2.world().subnets.map(({ cidr }) => cidr)),
+      ...aging?.files,
+      ...forNodes.files,
+    },
     beforeBoot: async (id) => {
       const instance = cloud.ec2.instance(id);
       if (instance !== undefined) await firewall.assign(instance);
@@ -349,6 +361,10 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     plane,
     store,
     nodes,
+    get aged() {
+      if (aging === undefined) throw new Error('start the world with `aged: true`');
+      return aging.controls({ cloud, nodes, until });
+    },
     logs,
     denials,
     problems,
@@ -387,7 +403,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
       await until(`${id} has booted`, hasBooted, 120);
     },
     useImage: async (next, changes) => {
-      image = await built(next);
+      image = await build(next);
       if (image !== undefined && changes !== undefined) image = [changes, ...image];
     },
     cutOff: nodes.cutOff,
