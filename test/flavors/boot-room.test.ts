@@ -47,17 +47,31 @@ const PROPERTIES: Readonly<Record<string, readonly Json[]>> = {
 };
 
 /**
- * A script's packed sizes without its optional parts, which are left out before anything that a release had. A script that fitted
- * with its optional lines must keep them, and one that fitted only without them must still fit.
+ * A script's packed size at each step of leaving something out, named for what the step still has. A script that fitted with an
+ * optional part, or with its optional lines, must keep them, and one that fitted only without them must still fit.
  */
 const sizesOf = (whole: string): readonly (readonly [string, number])[] => {
-  const text = withoutParts(whole, optionalParts(whole));
+  const parts = optionalParts(whole);
+  const text = withoutParts(whole, parts);
   const gzipped = (script: string) => gzipSync(script, { level: 9 }).length;
   return [
+    ...parts.map(
+      ({ name }, index) => [`with ${name}`, gzipped(withoutParts(whole, parts.slice(0, index)))] as const,
+    ),
     ['as launched', packedUserData(text).length],
     ['required', gzipped(withoutOptionalLines(text))],
     ...(text.includes(OPTIONAL_LINE) ? [['with optional lines', gzipped(text)] as const] : []),
   ];
+};
+
+type Sizes = ReturnType<typeof sizesOf>;
+
+/** The released forms that need more bytes now, or are gone. */
+const growth = (released: Sizes, now: Sizes) => {
+  const byForm = new Map(now);
+  return released
+    .map(([form, bytes]) => ({ form, bytes: (byForm.get(form) ?? Infinity) - bytes }))
+    .filter(({ bytes }) => bytes > 0);
 };
 
 /** The packed sizes of a flavor's boot script with the user's script, by the features that add to it. */
@@ -86,6 +100,30 @@ const sizes = (flavors: FlavorRegistry, Plugin: string, Properties: Json, lines 
   });
 };
 
+const measured = new Map<string, Sizes>();
+const sizesNow = (Plugin: string, Properties: Json): Sizes => {
+  const key = JSON.stringify([Plugin, Properties]);
+  const now = measured.get(key) ?? sizes(flavorRegistry(), Plugin, Properties);
+  measured.set(key, now);
+  return now;
+};
+
+describe('the comparison with a release', () => {
+  const part = (rank: number, name: string, line = `echo ${name}`) =>
+    `# holdfast: part ${rank}, ${name}\n${line}\n# holdfast: end\n`;
+  const [base, log] = ['#!/bin/bash\nstart\n', part(2, 'the log')];
+  const lost = (now: string) => growth(sizesOf(base + log), sizesOf(now)).map(({ form }) => form);
+
+  it('accepts a new part that is left out before the released ones', () =>
+    expect(lost(base + log + part(3, 'the news'))).toEqual([]));
+
+  it.each([
+    ['is left out before a new part', base + log + part(1, 'the news')],
+    ['has grown', base + part(2, 'the log', 'echo the log | tee /var/log/more')],
+    ['is gone', base],
+  ])('finds a released part that %s', (_, now) => expect(lost(now)).toEqual(['with the log']));
+});
+
 it('measures every released flavor', async () => {
   const { known } = (await releasedCode(LATEST_RELEASE)).flavorRegistry();
   expect([...Object.keys(PROPERTIES), 'combo'].sort()).toEqual([...known].sort());
@@ -98,14 +136,8 @@ describe.each(['0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '0.10.0', '0.11.0'] 
       const released = (await releasedCode(release)).flavorRegistry();
       if (name === 'postgres' && RELEASES.indexOf(release) < RELEASES.indexOf('0.10.0'))
         return expect(released.known).not.toContain(name);
-      for (const properties of variants) {
-        const now = new Map(sizes(flavorRegistry(), name, properties));
-        const growth = sizes(released, name, properties).map(([form, bytes]) => ({
-          form,
-          bytes: (now.get(form) ?? Infinity) - bytes,
-        }));
-        expect(growth.filter(({ bytes }) => bytes > 0)).toEqual([]);
-      }
+      for (const properties of variants)
+        expect(growth(sizes(released, name, properties), sizesNow(name, properties))).toEqual([]);
     });
   },
 );
@@ -119,12 +151,11 @@ it.each(Object.entries(PROPERTIES))(
     const lines = release.nodeDocuments
       .filter((document) => /^(?:vanilla|postgres)-/.test(document.name))
       .flatMap(({ script }) => script.split('\n'));
-    const now = new Map(sizes(flavorRegistry(), name, properties, lines));
-    const growth = sizes(release.flavorRegistry(), name, properties, lines).map(([form, bytes]) => ({
-      form,
-      bytes: (now.get(form) ?? Infinity) - bytes,
-    }));
+    const grown = growth(
+      sizes(release.flavorRegistry(), name, properties, lines),
+      sizes(flavorRegistry(), name, properties, lines),
+    );
     // This text is short, so a script may launch without gzip.
-    expect(growth.filter(({ form, bytes }) => bytes > 0 && !form.endsWith('as launched'))).toEqual([]);
+    expect(grown.filter(({ form }) => !form.endsWith('as launched'))).toEqual([]);
   },
 );
