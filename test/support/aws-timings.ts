@@ -1,4 +1,4 @@
-/** The times that stand for AWS in tests, simulations and benches. None was measured there. */
+/** The times that stand for AWS in tests, simulations and benches. We measured none of them there. */
 export const AWS_TIMINGS = {
   /** The default of `deregistration_delay.timeout_seconds` (Elastic Load Balancing User Guide, "Target group attributes"). */
   drainSeconds: 300,
@@ -9,3 +9,9 @@ export const AWS_TIMINGS = {
   /** An assumption for a boot script that installs packages. */
   installMs: 60_000,
 } as const;
+
+/**
+ * How EC2 treats a dead machine. One public drill stopped an m7i.large after a kernel panic (github.com/RadiumGu/gaming-ec2-healthcheck,
+ * reports D1 and D8). That a termination behaves like a stop, and a failed host like a dead kernel, is assumed.
+ */
+export const DEAD_MACHINE = { deadCheckMs: 255_000, deadShutdownMs: 252_000, powerOffMs: 12_000 } as const;

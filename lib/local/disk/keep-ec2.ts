@@ -34,6 +34,7 @@ export function keptOthers({ others }: LocalEc2, keeper: Keeper): SomebodyElse {
     start: kept(others.start),
     changeType: kept(others.changeType),
     impair: kept(others.impair),
+    crash: kept(others.crash),
     silence: kept(others.silence),
     heal: kept(others.heal),
     interruptSpot: kept(others.interruptSpot),

@@ -22,8 +22,11 @@ export interface SomebodyElse {
   changeType(id: string, instanceType: string): void;
   /** Fails the instance's status check, the system's when the host is broken, or only that of its attached volumes. */
   impair(id: string, check?: 'instance' | 'system' | 'ebs'): void;
+  /** The kernel hangs, or with `system` the host fails. The software and the agent fall silent at once, and EC2 notices later. */
+  crash(id: string, check?: 'instance' | 'system'): void;
   /** EC2 has no verdict on the instance's status checks until it is healed. */
   silence(id: string): void;
+  /** The status checks pass again. The software of a crashed machine still needs a reboot. */
   heal(id: string): void;
   /** Sends the interruption warning now, and terminates two minutes later. */
   interruptSpot(id: string): void;
@@ -115,6 +118,7 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
       } as const;
       state.change(item, clock.now(), { checks, impairedSince: clock.now() });
     },
+    crash: (id, check = 'instance') => lifecycle.crash(inState(id, 'running', 'crashed'), check),
     silence: (id) => {
       const checks = { instance: 'insufficient-data', system: 'insufficient-data' } as const;
       state.change(inState(id, 'running', 'silenced'), clock.now(), { checks });
@@ -124,6 +128,7 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
       state.change(item, clock.now(), {
         checks: { instance: 'ok', system: 'ok' },
         impairedSince: undefined,
+        crashed: undefined,
       });
     },
     interruptSpot: (id) => {

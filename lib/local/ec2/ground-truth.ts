@@ -25,6 +25,8 @@ export interface BookEntry {
   /** The time at which its termination began. */
   readonly endedAt?: Instant;
   readonly endedBy?: EndedBy;
+  /** The time at which EC2 first accepted `SkipOsShutdown` for it. */
+  readonly poweredOffAt?: Instant;
   readonly terminatedAt?: Instant;
 }
 

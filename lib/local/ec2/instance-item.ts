@@ -60,6 +60,10 @@ export interface InstanceVersion {
     readonly ebsImpairedSince?: Instant;
   };
   readonly impairedSince?: Instant;
+  /** The machine is dead, and this status check fails or will fail. */
+  readonly crashed?: 'instance' | 'system';
+  /** A fault delays the termination. `Force` ends a `stuck` one, and nothing ends a `slow` one. */
+  readonly shutdown?: 'slow' | 'stuck';
   readonly protected: boolean | 'stop';
   readonly scheduled?: readonly {
     readonly code: string;

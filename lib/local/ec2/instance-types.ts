@@ -133,6 +133,9 @@ function factsOf(name: string, all: readonly string[]): InstanceTypeFacts {
 export const isPreviousGeneration = (name: string): boolean =>
   /^(?:[cmr][1-4]|a1|t1|i2|g[23]s?|p[23])\./.test(name);
 
+export const isXen = (name: string): boolean =>
+  /^(?:[cmr][1-4]|t[12]|d2|f1|g[23]s?|h1|i[23]|p[23]|x1e?)\./.test(name);
+
 /**
  * How a type boots. Xen types have only a BIOS and need no ENA driver, and Graviton types have only UEFI (EC2 User Guide,
  * "Instance launch behavior with Amazon EC2 boot modes").
@@ -141,8 +144,7 @@ export const bootOf = (
   name: string,
   { architecture }: InstanceTypeFacts,
 ): { readonly modes: BootModeType[]; readonly needsEna: boolean } => {
-  if (/^(?:[cmr][1-4]|t[12]|d2|f1|g[23]s?|h1|i[23]|p[23]|x1e?)\./.test(name))
-    return { modes: ['legacy-bios'], needsEna: false };
+  if (isXen(name)) return { modes: ['legacy-bios'], needsEna: false };
   return { modes: architecture === 'arm64' ? ['uefi'] : ['legacy-bios', 'uefi'], needsEna: true };
 };
 

@@ -16,7 +16,17 @@ import { type InstanceItem, type InstanceVersion, truth } from './instance-item.
 import type { Ec2State } from './state.js';
 import type { Timing, World } from './world.js';
 
-type Step = 'boot' | 'check' | 'die' | 'terminated' | 'stopped' | 'reclaim' | 'fade' | 'release' | 'forget';
+type Step =
+  | 'boot'
+  | 'check'
+  | 'impair'
+  | 'die'
+  | 'terminated'
+  | 'stopped'
+  | 'reclaim'
+  | 'fade'
+  | 'release'
+  | 'forget';
 
 interface Reason {
   readonly code: string;
@@ -42,6 +52,10 @@ export interface Lifecycle {
   begin(item: InstanceItem, faults: { bootMs: number; death?: Reason & { afterMs: number } }): void;
   /** Moves an instance to shutting-down, unless it is already terminating. */
   end(item: InstanceItem, by: EndedBy, reason?: Reason): void;
+  /** Applies the parameters of TerminateInstances to an instance that is shutting down. */
+  hasten(item: InstanceItem, parameters: { readonly force: boolean; readonly skipsOs: boolean }): void;
+  /** The machine of a running instance dies. Its status check fails after `deadCheckMs`. */
+  crash(item: InstanceItem, check: 'instance' | 'system'): void;
   stop(item: InstanceItem): void;
   /** A shutdown by the operating system (EC2 User Guide, "Instance initiated shutdown behavior"). */
   shutDown(item: InstanceItem): void;
@@ -55,6 +69,7 @@ export interface Lifecycle {
   due(): readonly DueTask[];
   restore(tasks: readonly DueTask[]): void;
   onBoot(listener: InstanceListener): void;
+  onCrash(listener: (item: InstanceItem) => void): void;
   onHalt(listener: (item: InstanceItem) => void): void;
   onEnd(listener: InstanceListener): void;
 }
@@ -95,6 +110,7 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
   const { clock, faults, random, timing, state, books } = parts;
   const tasks = new Map<DueTask, Timer>();
   const bootListeners: InstanceListener[] = [];
+  const crashListeners: ((item: InstanceItem) => void)[] = [];
   const haltListeners: ((item: InstanceItem) => void)[] = [];
   const endListeners: InstanceListener[] = [];
 
@@ -164,6 +180,19 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     });
   };
 
+  /** A failed host fails the instance's check too. A machine that was healed in the meantime fails none. */
+  const failChecks = (item: InstanceItem) => {
+    const { crashed, checks } = truth(item);
+    if (crashed === undefined) return;
+    state.change(item, clock.now(), {
+      checks: { ...checks, instance: 'impaired', system: crashed === 'system' ? 'impaired' : 'ok' },
+      impairedSince: clock.now(),
+    });
+  };
+
+  const haltMs = (item: InstanceItem, usualMs: number) =>
+    truth(item).crashed ? Math.max(usualMs, timing.deadShutdownMs) : usualMs;
+
   const finish = async (item: InstanceItem) => {
     enter(item, 'terminated', { checks: NOT_APPLICABLE });
     books.write(item.facts.id, { terminatedAt: clock.now() });
@@ -176,14 +205,30 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
   const end = (item: InstanceItem, by: EndedBy, reason: Reason = USER_INITIATED) => {
     const { state: now } = truth(item);
     if (now === 'shutting-down' || now === 'terminated') return;
+    const delay = faults.shutdownDelay();
     enter(item, 'shutting-down', {
+      ...(delay && { shutdown: delay.kind }),
       stateReason: reason,
       transition: reason === USER_INITIATED ? userInitiated() : reason.code,
       checks: NOT_APPLICABLE,
       impairedSince: undefined,
     });
     books.write(item.facts.id, { endedAt: clock.now(), endedBy: by });
-    later(item, faults.shutdownMs() ?? timing.shuttingDownMs, 'terminated');
+    later(item, delay?.ms ?? haltMs(item, timing.shuttingDownMs), 'terminated');
+  };
+
+  /**
+   * `Force` still waits for the operating system (EC2 User Guide, "Methods for terminating an instance"). That a second call shortens
+   * a shutdown is an assumption. The earliest timer terminates the instance, and cancels the others.
+   */
+  const hasten: Lifecycle['hasten'] = (item, { force, skipsOs }) => {
+    const { state: now, shutdown } = truth(item);
+    if (now !== 'shutting-down' || !(force || skipsOs)) return;
+    const { id } = item.facts;
+    if (skipsOs) books.write(id, { poweredOffAt: books.get(id)?.poweredOffAt ?? clock.now() });
+    if (shutdown === 'slow' || (shutdown === 'stuck' && !force)) return;
+    const ms = haltMs(item, timing.shuttingDownMs);
+    later(item, skipsOs ? Math.min(ms, timing.powerOffMs) : ms, 'terminated');
   };
 
   const perform = async (task: Extract<DueTask, { kind: 'step' }>): Promise<void> => {
@@ -194,6 +239,8 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
         return run(item);
       case 'check':
         return endChecks(item);
+      case 'impair':
+        return failChecks(item);
       case 'die': {
         // A launch that fails goes from pending straight to terminated. EC2 User Guide, "Instance terminates immediately".
         const reason = task.reason ?? PENDING;
@@ -204,7 +251,7 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
       case 'terminated':
         return finish(item);
       case 'stopped':
-        return enter(item, 'stopped', { checks: NOT_APPLICABLE });
+        return enter(item, 'stopped', { checks: NOT_APPLICABLE, crashed: undefined });
       case 'reclaim':
         return end(item, 'spot', SPOT_TERMINATION);
       case 'fade':
@@ -224,7 +271,7 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
       checks: NOT_APPLICABLE,
       impairedSince: undefined,
     });
-    later(item, timing.stoppingMs, 'stopped');
+    later(item, haltMs(item, timing.stoppingMs), 'stopped');
   };
 
   return {
@@ -235,6 +282,13 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
       } else boot(item, bootMs);
     },
     end,
+    hasten,
+    crash: (item, check) => {
+      state.change(item, clock.now(), { crashed: check });
+      for (const listener of crashListeners) listener(item);
+      if (timing.deadCheckMs === 0) failChecks(item);
+      else later(item, timing.deadCheckMs, 'impair');
+    },
     stop: (item) => stop(item),
     shutDown: (item) => {
       const { shutdownBehavior, spotRequest } = item.facts;
@@ -266,6 +320,9 @@ export function lifecycle(parts: LifecycleParts): Lifecycle {
     },
     onBoot: (listener) => {
       bootListeners.push(listener);
+    },
+    onCrash: (listener) => {
+      crashListeners.push(listener);
     },
     onHalt: (listener) => {
       haltListeners.push(listener);

@@ -4,6 +4,7 @@ import { invalidValue, refusal, wouldSucceed } from './errors.js';
 import { named } from './filter-instances.js';
 import { type InstanceItem, truth } from './instance-item.js';
 import { stateOf } from './instance-shape.js';
+import { isXen } from './instance-types.js';
 
 /** EC2 API Reference, TerminateInstances: up to 1000 instances. */
 const MOST_IDS = 1_000;
@@ -23,6 +24,10 @@ export const terminateInstances =
       throw invalidValue('instancesSet', `${ids.length} ids`, `At most ${MOST_IDS}.`);
     const time = context.clock.now() - context.faults.readAge('TerminateInstances');
     const items = named(context, ids, time).map(({ item }) => item);
+    const parameters = { force: input.Force === true, skipsOs: input.SkipOsShutdown === true };
+    // github.com/kubernetes/kops, pull request 17675, quotes this refusal.
+    if (parameters.skipsOs && items.some(({ facts }) => isXen(facts.instanceType)))
+      throw refusal('OperationNotPermitted', 'SkipOsShutdown is not supported on Xen instance types.');
     const guarded = items.filter((item) => isProtected(item));
     const closedZones = new Set(guarded.map(({ facts }) => facts.zone));
     if (input.DryRun && guarded.length === 0) throw wouldSucceed();
@@ -30,6 +35,7 @@ export const terminateInstances =
     const changes = ending.map((item) => {
       const before = truth(item).state;
       context.lifecycle.end(item, 'api');
+      context.lifecycle.hasten(item, parameters);
       return {
         InstanceId: item.facts.id,
         PreviousState: stateOf(before),

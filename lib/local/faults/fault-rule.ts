@@ -173,6 +173,11 @@ export type FaultRule = Limits &
         readonly ms: number;
       }
     | {
+        /** Instances that are terminated meanwhile stay shutting-down for `ms`, or until a termination with `Force`. */
+        readonly kind: 'stuck-shutdown';
+        readonly ms: number;
+      }
+    | {
         /** Instances that are terminated meanwhile hold their private address for `ms` beyond terminated. */
         readonly kind: 'slow-address-release';
         readonly ms: number;
@@ -296,6 +301,7 @@ const SHAPES: Readonly<Record<FaultKind, Shape>> = {
   'checks-never-pass': { status: word('impaired', 'initializing', 'insufficient-data') },
   'slow-boot': { ms: duration },
   'slow-shutdown': { ms: duration },
+  'stuck-shutdown': { ms: duration },
   'slow-address-release': { ms: duration },
   'slow-volume-release': { ms: duration },
   'attach-sticks': {},

@@ -56,7 +56,8 @@ export interface Faults {
   ): { code: string; message: string; afterMs: number } | undefined;
   checksNeverPass(): 'impaired' | 'initializing' | 'insufficient-data' | undefined;
   bootMs(): number | undefined;
-  shutdownMs(): number | undefined;
+  /** How long a termination takes, instead of the usual time. */
+  shutdownDelay(): { readonly kind: 'slow' | 'stuck'; readonly ms: number } | undefined;
   addressReleaseMs(): number | undefined;
   /** How long a terminated instance holds its volumes, instead of the usual time. */
   volumeReleaseMs(): number | undefined;
@@ -95,7 +96,7 @@ export const noFaults = (): Faults => ({
   deathAtLaunch: () => undefined,
   checksNeverPass: () => undefined,
   bootMs: () => undefined,
-  shutdownMs: () => undefined,
+  shutdownDelay: () => undefined,
   addressReleaseMs: () => undefined,
   volumeReleaseMs: () => undefined,
   attachSticks: () => false,
@@ -273,7 +274,10 @@ export function scriptedFaults(
     },
     checksNeverPass: () => use('checks-never-pass')?.status,
     bootMs: () => use('slow-boot')?.ms,
-    shutdownMs: () => use('slow-shutdown')?.ms,
+    shutdownDelay: () => {
+      const rule = use('slow-shutdown') ?? use('stuck-shutdown');
+      return rule && { kind: rule.kind === 'slow-shutdown' ? 'slow' : 'stuck', ms: rule.ms };
+    },
     addressReleaseMs: () => use('slow-address-release')?.ms,
     volumeReleaseMs: () => use('slow-volume-release')?.ms,
     attachSticks: () => use('attach-sticks') !== undefined,

@@ -33,7 +33,7 @@ export type MachineSight = Pick<
 
 /** The part of a cloud that simulated machines need. The local cloud or another emulator provides it. */
 export interface MachineCloud extends Pick<LocalCloud, 'clock' | 'random' | 'keep'> {
-  readonly ec2: Partial<Pick<LocalCloud['ec2'], 'onSnapshot' | 'onAttached'>> & {
+  readonly ec2: Partial<Pick<LocalCloud['ec2'], 'onSnapshot' | 'onAttached' | 'onCrash'>> & {
     instances(): readonly MachineSight[];
     instance(id: string): MachineSight | undefined;
     /** The listeners behave as in `LocalEc2`. */
@@ -307,6 +307,11 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
   ec2.onSnapshot?.(({ id, volume }) => anyCluster.copyData(volume, id));
   ec2.onAttached?.(({ id, snapshot }) => snapshot !== undefined && anyCluster.copyData(snapshot, id));
   ec2.onBoot(powerOn);
+  ec2.onCrash?.(({ id }) => {
+    const kept = machines.get(id);
+    if (kept) Object.assign(kept, { killed: true, cutOffAt: kept.cutOffAt ?? clock.now() });
+    settle();
+  });
   ec2.onHalt(({ id }) => {
     const kept = machines.get(id);
     if (kept && nodeOf(kept).length > 0) halted.set(id, kept.cutOffAt ?? clock.now());

@@ -243,6 +243,7 @@ describe('parseFaultRule', () => {
       { kind: 'checks-never-pass', status: 'impaired' },
       { kind: 'slow-boot', ms: 1 },
       { kind: 'slow-shutdown', ms: 1 },
+      { kind: 'stuck-shutdown', ms: 1 },
       { kind: 'slow-address-release', ms: 1 },
       { kind: 'slow-volume-release', ms: 1 },
       { kind: 'attach-sticks' },

@@ -105,6 +105,8 @@ export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): read
       return [{ kind, ms: luck.from(10, 200) * 1000, times }];
     case 'slow-shutdown':
       return [{ kind, ms: luck.from(30, 400) * 1000, times }];
+    case 'stuck-shutdown':
+      return [{ kind, ms: luck.from(300, 900) * 1000, times }];
     case 'slow-address-release':
       return [{ kind, ms: luck.from(5, 90) * 1000, times }];
     case 'slow-volume-release':
