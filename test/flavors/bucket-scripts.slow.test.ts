@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { promisify } from 'node:util';
 import { GetObjectCommand, HeadObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { shellFile } from '../../lib/flavors/shell-file.js';
 import { bucketEndpoint } from '../../lib/local/real/bucket-endpoint.js';
 import { newRoleKeys } from '../../lib/local/real/metadata-service.js';
 import { aCloud } from '../local/a-cloud.js';
 
-const SCRIPTS = ['node.sh', 'fetch.sh', 'bucket.sh', 'backup.sh', 'restore.sh']
+const SCRIPTS = ['node.sh', 'fetch.sh', 'bucket.sh', 'list-objects.sh', 'backup.sh', 'restore.sh']
   .map((file) => shellFile(import.meta.url, `../../lib/flavors/node/${file}`))
   .join('\n');
 const KEYS = newRoleKeys();
@@ -147,6 +147,35 @@ it('saves once for each name, keeps the newest, and touches nothing else', async
   for (const gone of old.slice(0, 2)) await expect(sizeOf(`${FOLDER}/${gone}`)).rejects.toThrow();
   for (const kept of old.slice(2)) expect(await sizeOf(`${FOLDER}/${kept}`)).toBe(1);
   expect(await sizeOf('holdfast/prod/kv-2/20261201T000000Z.db')).toBe(1);
+});
+
+describe('a listing with pages that cover only delete markers', () => {
+  /** S3 answers `page` to each request that lacks a token. This curl signs a plus sign wrongly, as Debian 13's does. */
+  const list = async (page: (listed: string) => string) => {
+    const { run, put } = await start();
+    const keys = [1, 2, 3, 4, 5, 6, 7, 8].map((n) => `a/${n}`);
+    // A token from the keys before the prefix continues with its first key.
+    for (const key of keys) await Promise.all([put(key), put(key.replace('/', '-'))]);
+    const result = await run(
+      `curl() {
+        echo >>"$scratch/requests"; (($(wc -l <"$scratch/requests") < 30)) || return 99
+        [[ $* != *--aws-sigv4*%2B* ]] || return 22
+        [[ $* == *--aws-sigv4* && $* != *start-after* ]] || { command curl "$@"; return; }
+        echo "${page('$(list_objects "list-type=2&prefix=a-" | grep -oP "<NextContinuationToken>[^<]+")')}"
+      }`,
+      'keys_under a/',
+    );
+    return { ...result, keys };
+  };
+
+  it('continues with the token of the empty page', async () => {
+    const { code, stdout, keys } = await list((token) => `<IsTruncated>true</IsTruncated>${token}</`);
+    expect([code, stdout]).toEqual([0, `${keys.join('\n')}\n`]);
+  });
+
+  it('fails at once if that page has no token', async () => {
+    expect(await list(() => '<IsTruncated>true</IsTruncated>')).toMatchObject({ code: 1, stdout: '' });
+  });
 });
 
 it('reads the first byte of a new backup, and deletes nothing if that is denied', async () => {
