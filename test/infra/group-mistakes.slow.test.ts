@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { Fn } from 'aws-cdk-lib';
+import { Fn, Size } from 'aws-cdk-lib';
 import { InstanceType, MachineImage, Port, Subnet, Vpc } from 'aws-cdk-lib/aws-ec2';
+import { ApplicationTargetGroup, NetworkTargetGroup, Protocol } from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import { ManagedPolicy } from 'aws-cdk-lib/aws-iam';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -48,6 +49,53 @@ describe("synth's infos on an InstanceGroup", () => {
   ])('say what is wrong with %s', (id, text) => {
     expect(infosOf(id)).toEqual([expect.stringContaining(text)]);
   });
+});
+
+describe("a service's health path", () => {
+  it('gets an info, and no warning, only beside a target group that checks "/" by default', () => {
+    const { app, stack, vpc, controlPlane } = statefulApp();
+    const service = (id: string, healthPath: string | undefined) => {
+      const group = new holdfast.StatefulGroup(stack, id, {
+        controlPlane,
+        vpc,
+        instanceType: new InstanceType('t3.small'),
+        machineImage: MachineImage.genericLinux({ 'eu-west-1': 'ami-0abc' }),
+        rootVolume: { deviceName: '/dev/xvda' },
+        members: membersOf(1),
+        volumes: { data: { mount: '/data', size: Size.gibibytes(20) } },
+        software: holdfast.Software.service({ port: 8080, ...(healthPath && { healthPath }) }),
+      });
+      return { group, id: `${id}-targets`, props: { vpc, port: 8080, targets: [group] } };
+    };
+    const behindAlb = (name: string, healthPath: string | undefined, path?: string) => {
+      const { group, id, props } = service(name, healthPath);
+      const targets = new ApplicationTargetGroup(stack, id, props);
+      if (path) targets.configureHealthCheck({ path });
+      return group;
+    };
+    const behindNlb = (name: string, protocol?: Protocol) => {
+      const { group, id, props } = service(name, '/login');
+      new NetworkTargetGroup(stack, id, { ...props, ...(protocol && { healthCheck: { protocol } }) });
+      return group;
+    };
+    const wrong = [behindAlb('jenkins', '/login'), behindNlb('nlb-http', Protocol.HTTP)];
+    const right = [
+      behindAlb('same-path', '/login', '/login'),
+      behindAlb('chosen-root', '/login', '/'),
+      behindAlb('own-root', '/'),
+      behindAlb('no-path', undefined),
+      behindNlb('nlb-tcp'),
+    ];
+    app.synth();
+    const infos = (group: holdfast.StatefulGroup) =>
+      messagesOf(group.instanceGroup, 'info').filter((it) => it.includes('holdfast:targetGroupPath'));
+    expect(wrong.flatMap(infos)).toEqual([
+      expect.stringMatching(/jenkins-targets checks "\/" by default.* healthCheck: \{ path: '\/login' \}/),
+      expect.stringContaining('nlb-http-targets'),
+    ]);
+    expect(right.flatMap(infos)).toEqual([]);
+    expect(wrong.flatMap((it) => messagesOf(it.instanceGroup, 'warning'))).toEqual([]);
+  }, 300_000);
 });
 
 describe('an app whose facts are incomplete', () => {

@@ -18,6 +18,11 @@ export interface Ingress {
   readonly mayAdmitMembers: boolean;
 }
 
+export interface TargetGroup {
+  readonly path: string;
+  readonly properties: Readonly<Record<string, unknown>>;
+}
+
 /** The policies and rules of all stacks of a stage, since another stack can add both. Use it during validation. */
 export class AppResources {
   readonly #scope: Construct;
@@ -81,6 +86,16 @@ export class AppResources {
         .filter((it) => isOurs(it, propertiesOf(it).GroupId))
         .flatMap((it) => rulesOf(it, propertiesOf(it))),
     ];
+  }
+
+  /** The paths and properties of these target groups, as far as the app defines them. */
+  targetGroups(arns: readonly unknown[]): readonly TargetGroup[] {
+    return this.#ofType(/^AWS::ElasticLoadBalancingV2::TargetGroup$/)
+      .filter((it) => arns.includes(it.ref))
+      .map((it) => ({
+        path: it.node.path.replace(/\/Resource$/, ''),
+        properties: Object(this.#graph.rendered(it)?.Properties),
+      }));
   }
 
   #ofType(type: RegExp): readonly CfnResource[] {

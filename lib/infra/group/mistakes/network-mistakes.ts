@@ -2,7 +2,7 @@ import { Token } from 'aws-cdk-lib';
 import type { ISubnet } from 'aws-cdk-lib/aws-ec2';
 import { inRange, isIpv4, isReserved } from '../../../core/base/ip-range.js';
 import { portsOf } from '../../../flavors/ports.js';
-import type { Ingress } from './app-resources.js';
+import type { Ingress, TargetGroup } from './app-resources.js';
 import type { GroupFacts, MistakeCheck } from './group-facts.js';
 
 /** A port or protocol that is not a literal may be any. */
@@ -39,6 +39,23 @@ export const closedPorts: MistakeCheck = ({ properties, cluster, securityGroups,
       : 'no security group rule lets the members reach each other, so the cluster never forms: open each port with group.connections.allowFrom(group, port)';
   if ([missing, ...otherwise].some((it) => it?.length === 0)) return undefined;
   return `no security group rule lets the members reach each other on TCP ${missing.join(', ')}, so the cluster does not work: open each port with group.connections.allowFrom(group, port)`;
+};
+
+/** A Network Load Balancer only connects unless it is given a protocol, and gRPC has a default path of its own. */
+const checksRootByDefault = ({ properties: it }: TargetGroup): boolean =>
+  it.HealthCheckPath === undefined &&
+  it.ProtocolVersion !== 'GRPC' &&
+  ['HTTP', 'HTTPS'].includes(String(it.HealthCheckProtocol ?? it.Protocol));
+
+/** Synth does not set the path itself, because some health paths answer only on the loopback. */
+export const targetGroupPath: MistakeCheck = ({ properties, app }) => {
+  const path: unknown = Object(properties.Flavor?.Properties).HealthCheck?.HTTP?.Path;
+  if (typeof path !== 'string' || path === '/') return undefined;
+  const arns = [properties.Instance?.Properties?.TargetGroupARNs ?? []].flat();
+  const names = app.targetGroups(arns).flatMap((it) => (checksRootByDefault(it) ? it.path : []));
+  if (names.length === 0) return undefined;
+  const [own, example] = Token.isUnresolved(path) ? ['another path', ''] : [`"${path}"`, `: '${path}'`];
+  return `the group checks ${own}, but target group ${names.join(' and ')} checks "/" by default, and a member that fails there is replaced: give the target group healthCheck: { path${example} }`;
 };
 
 /** An imported subnet throws if it was given no range. */
