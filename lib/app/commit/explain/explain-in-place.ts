@@ -5,11 +5,12 @@ import { configHashOf } from '../../../core/spec/config-hash.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { tagSetId } from '../../../core/tags/tagging.js';
 import { plural } from '../../../core/text/plural.js';
+import { targetGroupName } from '../../../core/text/target-group-name.js';
 import type { CommitEffects } from '../commit-effects.js';
 
-/** Says what a change of `Tags` does, and how a commit that outdates instances could keep them. */
+/** Says what a change of `Tags` or a new target group does, and how a commit that outdates instances could keep them. */
 export const explainInPlace = (commit: CommitEffects): readonly string[] =>
-  [explainTags(commit), hint(commit)].filter((line) => line !== undefined);
+  [explainTags(commit), explainTargetGroups(commit), hint(commit)].filter((line) => line !== undefined);
 
 const explainTags = ({ current, revision, record, records, adoption }: CommitEffects): string | undefined => {
   const stored = record?.watch === 'destroyed' ? undefined : current;
@@ -19,6 +20,13 @@ const explainTags = ({ current, revision, record, records, adoption }: CommitEff
   if (instances + volumes === 0) return undefined;
   const andVolumes = volumes === 0 ? '' : ` and ${plural(volumes, 'volume')}`;
   return `Updates the tags of ${plural(instances, 'instance')}${andVolumes} in place`;
+};
+
+/** With a leader, the targets' check passes only on the leader, and judges no member. */
+const explainTargetGroups = ({ before, revision }: CommitEffects): string | undefined => {
+  const added = (revision.targetGroups ?? []).filter((arn) => !before?.targetGroups?.includes(arn));
+  if (added.length === 0 || revision.quorum?.leader || !revision.spec.repair.enabled) return undefined;
+  return `Members that fail the health check of target group ${added.map(targetGroupName).join(' or ')} are replaced: make sure that its path and success codes fit`;
 };
 
 const TAG_KEYS = ['Instance.Properties.Tags', 'Flavor.Properties.Tags'];
