@@ -12,6 +12,7 @@ import { requirementWarnings } from './ec2/instance-requirements.js';
 import { scalingWarnings } from './keys/scaling.js';
 import { spotWarnings } from './keys/spot.js';
 import { zoneWarning } from './keys/time-zone.js';
+import { volumeWarnings } from './keys/volumes.js';
 import { flavorScripts, scriptWarnings } from './script-findings.js';
 
 /** Warnings about probable mistakes in a valid group, each as `path: what to change`. */
@@ -29,7 +30,11 @@ export const groupWarnings = (
   ...scalingWarnings(spec),
   ...spotWarnings(spec),
   ...(instancePluginOf(spec) === undefined
-    ? [...requirementWarnings(spec.instance.properties), ...protectionWarnings(spec)]
+    ? [
+        ...requirementWarnings(spec.instance.properties),
+        ...protectionWarnings(spec),
+        ...volumeWarnings(spec.instance.properties),
+      ]
     : []),
   ...bootObstacles(pluginsOf(spec), flavors).map(({ message }) => message),
 ];

@@ -294,6 +294,32 @@ describe('an InstanceGroup', () => {
       'did you mean "Updating"',
     );
   });
+
+  it("passes on a volume's maxSize, and names a bad one", () => {
+    const { group } = shop();
+    const pet = (id: string, maxSize: Size) =>
+      group(id, {
+        logicalIds: ['a'],
+        volumes: { data: { mount: '/data', size: Size.gibibytes(20), maxSize } },
+      });
+    for (const [id, bad] of Object.entries({ number: Object(500), fraction: Size.mebibytes(1_500) }))
+      expect(() => pet(id, bad)).toThrow(`Shop/${id}: volumes.data.maxSize must be a Size in whole GiB`);
+    const { stack: other, group: inOther } = shop();
+    const volumes = { data: { mount: '/data', size: Size.gibibytes(20), maxSize: Size.tebibytes(1) } };
+    inOther('db', { logicalIds: ['a'], volumes });
+    expect(specsOf(other).db.Instance.Properties.Volumes.data.Ebs).toEqual({
+      VolumeSize: 20,
+      MaxVolumeSize: 1_024,
+      Encrypted: true,
+    });
+    const huge = pet('huge', Size.tebibytes(100));
+    expect(
+      huge.node
+        .findAll()
+        .flatMap((it) => it.node.validate())
+        .join(),
+    ).toMatch(/MaxVolumeSize: .*102,?400/);
+  });
 });
 
 it("gives a swarm's groups their root volumes, and lets an app grant to their roles", () => {

@@ -175,3 +175,33 @@ describe('Volumes', () => {
     expect(configHashOf(withVolumes({ other: GOOD }))).not.toBe(hash(GOOD));
   });
 });
+
+describe('MaxVolumeSize', () => {
+  const limited = (Ebs: JsonObject) => withData({ Mount: '/data', Ebs: { VolumeSize: 200, ...Ebs } });
+  const KEY = 'Instance.Properties.Volumes.data.Ebs.MaxVolumeSize';
+
+  it('changes no config hash', () => {
+    expect(configHashOf(limited({ MaxVolumeSize: 500 }))).toBe(configHashOf(limited({})));
+  });
+
+  it.each<[JsonObject, string]>([
+    [{ MaxVolumeSize: 0 }, 'at least 1'],
+    [{ MaxVolumeSize: 500.5 }, 'whole number'],
+    [{ MaxVolumeSize: '1TiB' }, '"1TiB"'],
+    [{ MaxVolumeSize: 70_000 }, '65,?536'],
+    [{ MaxVolumeSize: 20_000, VolumeType: 'gp2' }, 'from 1 to 16384 GiB for gp2, not 20000'],
+  ])('refuses %j', (Ebs, words) => {
+    expect(mistakes(limited(Ebs))).toEqual([expect.stringMatching(`${KEY}: .*${words}`)]);
+  });
+
+  it('warns of a limit that leaves no room, which a rollback can produce', () => {
+    const warnings = (MaxVolumeSize: number) => {
+      const parsed = parseGroup('db', limited({ MaxVolumeSize }), flavorRegistry());
+      return parsed.ok ? parsed.warnings : parsed.issues;
+    };
+    expect([warnings(100), warnings(201)]).toEqual([
+      [expect.stringContaining(`${KEY}: 100 is not above VolumeSize (200)`)],
+      [],
+    ]);
+  });
+});

@@ -102,7 +102,7 @@ export const volumeScene: SceneOf = (luck) => {
   const BeforeServices = luck.chance(0.5);
   const keysOf = () => {
     const speed = luck.one<JsonObject>([{ Iops: 4000, Throughput: 250 }, { VolumeType: 'gp2' }, {}]);
-    const Ebs = { Encrypted: true, KmsKeyId: 'alias/data', ...fixed, ...speed };
+    const Ebs = { Encrypted: true, KmsKeyId: 'alias/data', MaxVolumeSize: 100, ...fixed, ...speed };
     return instanceKeys({ InstallSsmAgent: !BeforeServices, Volumes: { data: { BeforeServices, Ebs } } });
   };
   return {

@@ -1,0 +1,47 @@
+import { freezeInForce } from '../../group/freeze.js';
+import type { DiskFault } from '../../member/disk-fault.js';
+import type { InstanceRecord } from '../../member/instance.js';
+import type { Cause } from '../../problem/cause.js';
+import { needsGrowth } from '../../volumes/growth.js';
+import type { Situation } from '../facts/situation.js';
+
+/** The additions to a full disk's problem that say how large its volume is, and why growth has not ended it. */
+export interface GrowthState {
+  readonly note?: string;
+  readonly cause?: Partial<Cause>;
+}
+
+export const growthState = (
+  { group, revision, observed, now }: Situation,
+  { logicalId }: InstanceRecord,
+  { volume: name, usedGib, state, growthError }: DiskFault,
+): GrowthState => {
+  const declared = revision.volumes?.find((it) => it.name === name);
+  const record = group.volumes?.find((it) => it.name === name && it.slot === logicalId);
+  const size = observed.volumes?.find(({ id }) => id === record?.id)?.sizeGib;
+  if (declared === undefined || record === undefined || size === undefined) return {};
+  const { maxSizeGib: limit, sizeGib = size } = declared;
+  const used = usedGib?.[declared.name];
+  const has = `; its volume has ${size} GiB`;
+  // The document does not show a grown size, and a `VolumeSize` below it has no effect.
+  if (limit === undefined || used === undefined || growthError !== undefined)
+    return size > sizeGib ? { note: has } : {};
+  const { unchangedUntil: last } = record;
+  const isChanging = last !== undefined && last.refused === undefined && !now.reached(last.at);
+  const changing = { note: `${has}, and is being enlarged`, cause: { retryAt: last?.at } };
+  if (!needsGrowth(used, size)) {
+    const note = `${has}, which the file system does not use yet`;
+    if (isChanging) return { ...changing, note };
+    return state === 'nearly-full' ? { note, cause: { kind: 'disk-not-grown' } } : { note };
+  }
+  if (size >= limit)
+    return {
+      note: `${has}, and may not grow beyond ${limit} GiB`,
+      cause: { key: `Instance.Properties.Volumes.${name}.Ebs.MaxVolumeSize` },
+    };
+  // A larger `VolumeSize` would meet the same obstacle, which has its own entry in `status`.
+  const held = (why: string) => ({ note: `${has}, and ${why}`, cause: { key: undefined } });
+  if (freezeInForce(group, now) !== undefined) return held('grows only after the freeze');
+  if (last?.refused !== undefined) return held('EC2 refuses to enlarge it');
+  return isChanging ? changing : { note: `${has}, and grows when EC2 accepts the change` };
+};
