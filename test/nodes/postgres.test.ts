@@ -64,14 +64,39 @@ describeOnNodes('the flavor postgres', () => {
       'create database blog owner blog',
       'create role reader; grant select on orders to reader',
       'drop database blog',
+      "grant shop to blog; alter role shop set statement_timeout = '1h'",
     ])
       expect(await asAdmin(ID, text)).toEqual([]);
     for (const text of [
       "copy orders to program 'id'",
       'alter role replicator nologin',
-      'alter role shop nologin',
+      'alter role shop superuser',
+      'grant rewinder to blog',
     ])
       expect((await asAdmin(ID, text))[0]).toContain('permission denied');
+  });
+
+  it("shows no role the members' password while it sets that password", async () => {
+    const [member = ''] = cluster.ids();
+    const blocked = "select query from pg_stat_activity where wait_event = 'transactionid'";
+    // An open transaction holds the role's row, so the statement waits where a monitor can see it.
+    await cluster.on(
+      member,
+      `cd /; systemctl stop patroni-secrets.timer patroni-secrets
+      sql() { runuser -u postgres -- psql -XAt "$@"; }
+      sql -c "alter role rewinder password 'wrong'" -c 'begin; alter role rewinder login; select pg_sleep(100)' &>/dev/null &
+      until sql -c 'select wait_event from pg_stat_activity' | grep PgSleep; do sleep 0.2; done
+      systemctl start --no-block patroni-secrets patroni-secrets.timer
+      until sql -c "${blocked}" | wc -l | grep -v '^0'; do sleep 0.2; done`,
+    );
+    const seen = await asAdmin(
+      ID,
+      `select count(*) from (${blocked}) it; select query from pg_stat_activity`,
+    );
+    await sql(member, "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'");
+    await cluster.on(member, 'systemctl start patroni-secrets');
+    expect(await asClient(ID, 'select current_user', ['rewinder', 'password'])).toEqual(['rewinder']);
+    expect([seen[0], seen.join().includes(secret(ID, 'password'))]).toEqual(['1', false]);
   });
 
   it("applies a new password of the application as text, unless the role is the user's own", async () => {
