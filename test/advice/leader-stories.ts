@@ -124,6 +124,35 @@ export const LEADER_STORIES: Stories<LeaderCause> = {
     omits: /Members/,
     steps: ['account etcd'],
   })),
+  'parameters-not-applied': [
+    {
+      group: postgresGroup(ID, { flavor: { Parameters: { shared_buffers: '8gb' } } }),
+      begin: (world, members) => {
+        const ignoring = (stdout: string) =>
+          stdout.replace('"Unapplied":[]', '"Unapplied":[{"Name":"shared_buffers","Value":null}]');
+        world.cloud.ssm.useNodes(
+          scriptedNodes(world.software(), (id, stdout) => (members.includes(id) ? ignoring(stdout) : stdout)),
+        );
+        return { edit: { 'Flavor.Properties.Parameters': { shared_buffers: '8GB' } } };
+      },
+      shows: /not in effect: shared_buffers: 8gb/,
+      omits: /restart/,
+      isNotice: true,
+      steps: ['edit Flavor.Properties.Parameters'],
+    },
+    {
+      group: postgresGroup(ID),
+      begin: (world) => {
+        const pending = (stdout: string) =>
+          stdout.replaceAll('"Synchronous"', '"PendingRestart":["max_connections"],$&');
+        return { account: { patroni: answering(world, pending) } };
+      },
+      shows: /needs a restart to apply max_connections.*--role primary.*--role replica/,
+      isNotice: true,
+      staysConverged: true,
+      steps: ['account patroni'],
+    },
+  ],
   copying: {
     group,
     begin: (world, members) => ({ passes: slowCopy(world, members, 8) }),

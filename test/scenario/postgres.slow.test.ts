@@ -1,6 +1,7 @@
 import { describe, expect } from 'vitest';
 import { groupStatus } from '../../lib/console/page/format/group-status.js';
 import { viewLine } from '../../lib/console/view-state.js';
+import { groupId } from '../../lib/core/base/ids.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
 import { holdfast } from '../advice/operator.js';
 import { leaderGroup, scriptedNodes } from '../support/leader-group.js';
@@ -63,6 +64,41 @@ describe('the plan of a postgres group', () => {
     expect(await plan('locales-all', 'postgresql-17-pgvector')).not.toContain('Packages no longer');
     expect(await plan('locales-all')).toContain('Packages no longer has postgresql-17-pgvector.');
     expect(await commit(world, ID)).toContain('Packages no longer has locales-all.');
+  });
+});
+
+describe('the notice of parameters that are not in effect', () => {
+  const NOTICE = 'these Parameters are not in effect: work_mem: 16mb';
+  const ignoring = (_: string, stdout: string) =>
+    stdout.replace('"Unapplied":[]', '"Unapplied":[{"Name":"work_mem","Value":null}]');
+
+  story('follows the rollout, and then costs no pass and raises no alarm', async (world) => {
+    world.cloud.ssm.useNodes(scriptedNodes(world.software(), ignoring));
+    const before = idsOf(world, ID);
+    await commit(world, ID, { flavor: { Parameters: { work_mem: '16mb' } } });
+    while (idsOf(world, ID).some((id) => before.includes(id))) {
+      expect(await shown(world, 'status')).not.toContain(NOTICE);
+      await world.advance(60);
+    }
+    await world.settle(ID, HOUR);
+    await world.advance(120);
+    expect(await shown(world, 'status')).toContain(NOTICE);
+
+    const passes = async () => {
+      const fence = async () => (await world.plane.store.read(groupId(ID)))?.fence ?? Number.NaN;
+      const from = await fence();
+      await world.advance(HOUR);
+      return (await fence()) - from;
+    };
+    const withNotice = await passes();
+    expect([alarmState(world, 'groupsdivergent'), (await holdfast(world, 'status')).exitCode]).toEqual([
+      'OK',
+      0,
+    ]);
+    world.cloud.ssm.useNodes(world.software());
+    await world.advance(120);
+    expect(await shown(world, 'status')).not.toContain(NOTICE);
+    expect(withNotice).toBeLessThanOrEqual((await passes()) + 1);
   });
 });
 

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import type { InstanceId } from '../../core/base/ids.js';
+import type { Json, JsonObject } from '../../core/base/json.js';
 import type { ClusterView } from '../../core/cluster/cluster.js';
 import type { HealthReport, MemberGauges } from '../../core/member/instance.js';
 import type { Answer } from '../cluster/answers.js';
@@ -15,6 +16,14 @@ const factsSchema = z.object({
       z.object({ Address: z.string(), Synchronous: z.boolean().optional(), LagBytes: z.number().nullish() }),
     )
     .optional(),
+});
+
+const parameterName = z.string().regex(/^[\w.]{1,127}$/);
+
+/** Parsed apart from the other facts, so that an odd name cannot hide a pause. Only the primary prints `Unapplied`. */
+const parametersSchema = z.object({
+  Unapplied: z.array(z.object({ Name: z.string(), Value: z.string().nullable() })),
+  Members: z.array(z.object({ Address: z.string(), PendingRestart: z.array(parameterName).default([]) })),
 });
 
 const factsOf = ({ output = '' }: Answer) => factsSchema.safeParse(parseJson(output)).data ?? {};
@@ -33,6 +42,40 @@ export function withObstacle(
   if (reported.includes('pause')) return { ...view, obstacle: { kind: 'paused' } };
   const isUnreachable = reported.includes('etcd') && !answers.some(({ exitCode }) => exitCode === 0);
   return isUnreachable ? { ...view, obstacle: { kind: 'etcd', cluster: etcd } } : view;
+}
+
+/** A value that a node has printed is shown only if it is one short word. */
+const PLAIN_VALUE = /^[\w.+/-]{1,32}$/;
+
+const valueText = (value: Json): string => {
+  const characters = [...String(value)];
+  if (PLAIN_VALUE.test(String(value))) return String(value);
+  return JSON.stringify(characters.length > 32 ? `${characters.slice(0, 32).join('')}…` : value);
+};
+
+/** Adds the primary's report on the parameters. A name that awaits a restart is not also reported as ignored. */
+export function withParameters(
+  view: ClusterView | undefined,
+  answers: readonly Answer[],
+  declared: JsonObject,
+): ClusterView | undefined {
+  if (view?.kind !== 'read') return view;
+  const leader = view.members.find((it) => it.leader)?.address;
+  const { output = '' } = answers.find(({ address }) => address === leader) ?? {};
+  const report = parametersSchema.safeParse(parseJson(output)).data;
+  if (report === undefined) return view;
+  const waiting = report.Members.filter(({ PendingRestart }) => PendingRestart.length > 0);
+  const pending = [...new Set(waiting.flatMap(({ PendingRestart }) => PendingRestart))].sort();
+  const pendingOn = answers
+    .flatMap(({ member, address }) => (waiting.some(({ Address }) => Address === address) ? member.id : []))
+    .sort();
+  const ignored = report.Unapplied.flatMap(({ Name: name, Value }) => {
+    const value = Object.hasOwn(declared, name) ? declared[name] : undefined;
+    if (value === undefined || pending.includes(name)) return [];
+    const actual = PLAIN_VALUE.exec(Value ?? '')?.[0];
+    return { name, declared: valueText(value), ...(actual !== undefined && { actual }) };
+  });
+  return { ...view, parameters: { ignored, pending, pendingOn } };
 }
 
 /** Adds each member's disks, and its replication. All lists come from etcd, so any of them will do. */

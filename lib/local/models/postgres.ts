@@ -70,7 +70,7 @@ export const postgresModel = (
     }
   };
 
-  /** The further keys of `members.sh`. */
+  /** The further keys of `members.sh`. The model does not know PostgreSQL's parameters, and accepts all. */
   const printed = (id: string, list: PrintedList): object => {
     if (settingsOf(id) === undefined) return list;
     const standby = list.Members?.find(({ Healthy, Leader }) => Healthy && !Leader);
@@ -79,7 +79,7 @@ export const postgresModel = (
       Synchronous: it === standby,
       LagBytes: it.Healthy && !it.Leader ? 0 : null,
     }));
-    return { ...list, Members, Disks: [DISK] };
+    return { ...list, Members, Disks: [DISK], Unapplied: [] };
   };
 
   const prove: AnswerDocument = async ({ id }, { Bucket = '', Keep = 'all', BaseSeconds }) => {
