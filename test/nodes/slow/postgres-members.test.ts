@@ -1,7 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { groupId } from '../../../lib/core/base/ids.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { leaderCluster } from '../support/leader-cluster.js';
 import { POSTGRES } from '../support/leader-examples.js';
+import { blocksOf } from '../support/page-blocks.js';
 import { CLONE, ID, postgresArchive, smaller } from '../support/postgres-archive.js';
 import { STACK } from '../support/real-world.js';
 import { staleData } from '../support/stale-data.js';
@@ -200,6 +202,139 @@ describeOnNodes('the members of a PostgreSQL cluster', () => {
       /last words[\s\S]*started streaming/,
     );
     expect(await on(successor, 'cd /data/postgres; stat -c %s patroni.log.1')).toBe(String(64 << 20));
+  });
+
+  describe('by the steps of the manual', () => {
+    /** The image has no sudo. */
+    const paste = (id: string, block: string) =>
+      on(
+        id,
+        `set -eo pipefail; cd /; sudo() { if [ "$1" = -u ]; then runuser -u "$2" -- "\${@:3}"; else "$@"; fi; }\n${block}`,
+      );
+    const RIGHT = {
+      wal_level: 'logical',
+      max_connections: 60,
+      ssl_min_protocol_version: 'TLSv1.3',
+      ssl_ciphers: 'HIGH:!aNULL',
+      shared_preload_libraries: 'pg_stat_statements',
+      'pg_stat_statements.max': 1000,
+      'shop.note': `it's \\ é`,
+      log_checkpoints: false,
+      random_page_cost: 1.1,
+      wal_keep_size: '200MB',
+    };
+    const rollOut = async (Parameters: object) => {
+      const before = ids();
+      cluster.groups[ID].Properties.Flavor.Properties.Parameters = Parameters;
+      await cluster.commit(ID);
+      await withStandby(await settled());
+      expect(ids().filter((id) => before.includes(id))).toEqual([]);
+    };
+    const notice = async () =>
+      (await world().store.read(groupId(ID)))?.status.notices?.find(
+        ({ name }) => name === 'parameters not applied',
+      )?.why;
+    const noticeIs = async (why: string | undefined) => {
+      await world()
+        .until('the notice', async () => (await notice()) === why, 120)
+        .catch(() => {});
+      expect(await notice()).toBe(why);
+    };
+
+    it('name their ignored parameters and a pending restart, and restart', async () => {
+      await rollOut({
+        ...RIGHT,
+        shared_buffers: '96mb',
+        statement_timeout: '10 minutes',
+        log_min_duration_statment: 500,
+        jit: 't',
+        max_wal_senders: 1,
+        work_mem: 1,
+        'pg_stat_statements.track': 'everything',
+        'pg_stat_statements.maxx': 1,
+      });
+      const ignored = [
+        'these Parameters are not in effect: jit: t',
+        'log_min_duration_statment: 500',
+        'max_wal_senders: 1 (it is 10)',
+        'pg_stat_statements.maxx: 1',
+        'pg_stat_statements.track: everything',
+        'shared_buffers: 96mb',
+        'statement_timeout: "10 minutes"',
+        'work_mem: 1 (it is 64)',
+      ].join(', ');
+      await noticeIs(`${ignored}; PostgreSQL needs a restart to apply max_connections`);
+
+      const [restarts = ''] = blocksOf('postgres', 'Change the configuration');
+      const advice = JSON.stringify(await world().api('Group.List', {}));
+      expect(advice.match(/sudo patronictl [^"]* --force/g)).toEqual(restarts.match(/^sudo .*/gm));
+      const restart = (leader: string) => paste(leader, restarts);
+      expect(await cluster.underWrites('restarts', restart)).toMatchObject(NONE);
+      for (const id of ids()) expect(await sql(id, 'show max_connections')).toBe('60');
+      await noticeIs(ignored);
+
+      const connect = (most: string) =>
+        cluster.lines(`PGPASSWORD=shop psql -XAtc 'select 1' 2>&1 \\
+          "host=\${members%% *} user=shop dbname=shop sslmode=require ssl_max_protocol_version=${most}"`);
+      expect([await connect('TLSv1.3'), (await connect('TLSv1.2'))[0]]).toEqual([
+        ['1'],
+        expect.stringContaining('protocol version'),
+      ]);
+    });
+
+    it('keep a declared slot through restarts, failovers, a repair and a rollout', async () => {
+      const [declare = '', check = '', subscribe = '', remove = ''] = blocksOf(
+        'postgres',
+        'Stream changes out',
+      );
+      const finish = blocksOf('postgres', 'Move your data in').at(-1) ?? '';
+      const [switchover = ''] = blocksOf('postgres', 'Operate it');
+      const hosts = ids().map(address).join();
+      const onSubscriber = (script: string) =>
+        cluster.lines(`cd /; runuser -u postgres -- bash -eo pipefail 2>&1 <<'SCRIPT'
+          NEW=port=5433 OLD='postgresql://cdc:choose-one@${hosts}/shop?target_session_attrs=read-write&connect_timeout=3&keepalives_idle=2&keepalives_interval=1'
+          ${script}\nSCRIPT`);
+      const slotsAre = async (status: string) => {
+        const all = async () => await Promise.all(ids().map((id) => paste(id, check).catch(String)));
+        await world().until(`slots "${status}"`, async () => (await all()).every((it) => it === status), 90);
+      };
+      const ROWS = 'select count(*), sum(n) from numbers';
+      const hasAllRows = async (leader: string) => {
+        const rows = await sql(leader, ROWS);
+        const copied = async () => (await onSubscriber(`psql "$NEW" -Atc '${ROWS}'`)).join();
+        await world()
+          .until('the rows', async () => (await copied()) === rows, 90)
+          .catch(() => {});
+        expect(await copied()).toBe(rows);
+      };
+
+      await paste(await withStandby(await settled()), declare);
+      await slotsAre('reserved');
+      await cluster.lines('pg_createcluster 17 new -p 5433 --start');
+      // The subscriber lacks the extension of an earlier test.
+      await sql(await settled(), 'drop extension if exists vector cascade');
+      await onSubscriber(`psql "$NEW" -c 'create role shop' -c 'grant create on schema public to shop'`);
+      expect(await onSubscriber(subscribe)).toEqual(['CREATE SUBSCRIPTION']);
+      await hasAllRows(await settled());
+
+      const events: Readonly<Record<string, (leader: string) => Promise<unknown>>> = {
+        restart: (leader) => on(leader, `${CTL} restart $(cat /data/postgres/scope) --force`),
+        switchover: (leader) => paste(leader, switchover),
+        'failover and repair': (leader) => cluster.lose([leader]),
+        rollout: () => rollOut({ ...RIGHT, shared_buffers: '64MB' }),
+      };
+      for (const [what, happen] of Object.entries(events)) {
+        await withStandby(await settled());
+        expect(await cluster.underWrites(what, happen)).toMatchObject(NONE);
+        await slotsAre('reserved');
+        await hasAllRows(await settled());
+      }
+      await noticeIs(undefined);
+
+      expect(await onSubscriber(finish)).toContain('DROP SUBSCRIPTION');
+      await paste(await settled(), remove);
+      await slotsAre('');
+    });
   });
 
   it('recover from a survivor that has missed a failover, on a new timeline that restores', async () => {

@@ -6,18 +6,8 @@ import { withCommands } from '../../../lib/infra/group/beside-flavor.js';
 import { buildImage } from '../../../lib/local/real/guest-image.js';
 import { packagesImage } from '../../../lib/local/real/own-image.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
+import { blocksOf } from '../support/page-blocks.js';
 import { openTerminals } from '../support/terminals.js';
-
-/** The code blocks of one section of a task page. */
-const blocksOf = (page: string, heading: string): readonly string[] => {
-  const text = readFileSync(new URL(`../../../docs/tasks/${page}.md`, import.meta.url), 'utf8');
-  const section = text.split(/^## /m).find((it) => it.startsWith(`${heading}\n`)) ?? '';
-  const blocks = [...section.matchAll(/^```(?:sh|bash|sql)\n([\s\S]*?)^```$/gm)].map(
-    ([, block = '']) => block,
-  );
-  if (blocks.length === 0) throw new Error(`${page}.md has no commands under "${heading}"`);
-  return blocks;
-};
 
 const POLL = { timeout: 300_000, interval: 5_000 };
 
