@@ -1,9 +1,10 @@
 import { Aws, Duration } from 'aws-cdk-lib';
 import { EventField, Rule, RuleTargetInput } from 'aws-cdk-lib/aws-events';
 import { SnsTopic } from 'aws-cdk-lib/aws-events-targets';
+import { PolicyStatement, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import type { IKey } from 'aws-cdk-lib/aws-kms';
 import type { Topic } from 'aws-cdk-lib/aws-sns';
-import type { IQueue } from 'aws-cdk-lib/aws-sqs';
+import { type IQueue, Queue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { CHAT_EVENTS, type ChatEvent, EVENT_SOURCE } from '../../core/deployment.js';
 import { DeadLetters } from '../dead-letters.js';
@@ -20,6 +21,12 @@ const LOOK = [`group describe ${GROUP}`, 'shows the cause and the steps, safest 
 
 const NOTICES: Readonly<Record<ChatEvent, Notice>> = {
   'group.diverged': { title: `Group ${GROUP} is not converged`, help: [LOOK] },
+  'group.needs-attention': { title: `Group ${GROUP} needs attention`, help: [LOOK] },
+  'group.cannot-replace': { title: `Group ${GROUP} cannot replace its instances`, help: [LOOK] },
+  'group.refresh-failed': {
+    title: `Group ${GROUP} has missed a refresh, and keeps its image`,
+    help: [LOOK, [`group history ${GROUP}`, 'lists its revisions']],
+  },
   'breaker.tripped': {
     title: `Too many instances of group ${GROUP} failed at once: its repair has stopped`,
     help: [
@@ -53,6 +60,13 @@ const NOTICES: Readonly<Record<ChatEvent, Notice>> = {
   'cluster.alarm-raised': {
     title: `The cluster of group ${GROUP} has raised an alarm`,
     help: [[`group describe ${GROUP}`, 'names it']],
+  },
+  'cluster.leader-changed': {
+    title: `The cluster of group ${GROUP} has a new leader`,
+    help: [
+      [`group events ${GROUP}`, 'shows what happened before'],
+      [`flavor healthy ${GROUP}`, 'lists the role of each member'],
+    ],
   },
   'instance.blocked': {
     title: `An instance of group ${GROUP} cannot be terminated`,
@@ -94,14 +108,17 @@ export class ChatMessages extends Construct {
     const { stackTag, cliStack, encryptionKey } = props;
     this.topic = new AlarmTopic(this, 'Topic', encryptionKey, ['events.amazonaws.com']).topic;
     this.deadLetters = new DeadLetters(this, 'DeadLetters').queue;
-    for (const event of CHAT_EVENTS) {
-      if (event === 'emergency.declared' && !props.hasEmergencies) continue;
+    // A target adds a statement with a condition to its queue's policy, unless the queue is imported. A policy may have only ten
+    // conditions (SQS Developer Guide, "Amazon SQS policy quotas"), so the rules share one statement.
+    const deadLetterQueue = Queue.fromQueueArn(this, 'DeadLettersOfRules', this.deadLetters.queueArn);
+    const events = CHAT_EVENTS.filter((event) => event !== 'emergency.declared' || props.hasEmergencies);
+    const rules = events.map((event) => {
       const { title, help } = NOTICES[event];
-      new Rule(this, event, {
+      return new Rule(this, event, {
         eventPattern: { source: [EVENT_SOURCE], detailType: [event], detail: { stack: [stackTag] } },
         targets: [
           new SnsTopic(this.topic, {
-            deadLetterQueue: this.deadLetters,
+            deadLetterQueue,
             maxEventAge: Duration.hours(1),
             retryAttempts: 20,
             message: RuleTargetInput.fromObject({
@@ -120,6 +137,14 @@ export class ChatMessages extends Construct {
           }),
         ],
       });
-    }
+    });
+    this.deadLetters.addToResourcePolicy(
+      new PolicyStatement({
+        actions: ['sqs:SendMessage'],
+        principals: [new ServicePrincipal('events.amazonaws.com')],
+        resources: [this.deadLetters.queueArn],
+        conditions: { ArnEquals: { 'aws:SourceArn': rules.map(({ ruleArn }) => ruleArn) } },
+      }),
+    );
   }
 }

@@ -56,6 +56,24 @@ describe('the chat topic', () => {
     );
   });
 
+  it("lets every rule send dead letters, within SQS's ten conditions for a policy", () => {
+    const ofType = (type: string) =>
+      Object.entries(chatty.template.Resources).filter(([, it]) => it.Type === type);
+    const policies = ofType('AWS::SQS::QueuePolicy').map(([id, { Properties }]) => ({
+      id,
+      statements: Object(Properties?.PolicyDocument).Statement,
+    }));
+    for (const { id, statements } of policies) expect(statements.length, id).toBeLessThanOrEqual(10);
+    const rules = ofType('AWS::Events::Rule').filter(([id]) => id.includes('Chat'));
+    expect(policies.find(({ id }) => id.includes('Chat'))?.statements).toContainEqual(
+      expect.objectContaining({
+        Action: 'sqs:SendMessage',
+        Principal: { Service: 'events.amazonaws.com' },
+        Condition: { ArnEquals: { 'aws:SourceArn': rules.map(([id]) => ({ 'Fn::GetAtt': [id, 'Arn'] })) } },
+      }),
+    );
+  });
+
   /** `signers.slow.test.ts` has the other, which only a role for emergencies brings. */
   const always = CHAT_EVENTS.filter((name) => name !== 'emergency.declared');
 
