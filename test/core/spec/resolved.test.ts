@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { provedBy, type Resolved, type Served, withServed } from '../../../lib/core/spec/resolved.js';
+import {
+  provedBy,
+  type Resolved,
+  type Served,
+  withoutOutage,
+  withServed,
+} from '../../../lib/core/spec/resolved.js';
 import { groupOf, HOUR, NOON } from '../../support/planner/planner-samples.js';
 
 const image = (id: string): Resolved => ({ 'resolve:ssm:/web': id });
@@ -18,8 +24,21 @@ describe('the history of images that a group has converged with', () => {
     ]);
   });
 
-  it('drops the entries that the group goes back from', () => {
-    expect(servedAfter(A, B, C, A)).toEqual([{ names: A, since: NOON }]);
+  it('drops the entries that the group goes back from, and their time', () => {
+    expect(servedAfter(A, B, C, A)).toEqual([{ names: A, since: NOON + 2 * HOUR }]);
+  });
+
+  it('closes an entry at the start of an outage, but not before its own start', () => {
+    const until = (outageSince: number) =>
+      withServed(servedAfter(A), B, NOON + 9 * HOUR, outageSince)?.[1]?.until;
+    expect([until(NOON + HOUR), until(NOON - HOUR)]).toEqual([NOON + HOUR, NOON]);
+  });
+
+  it('takes an outage off the time of the current images only', () => {
+    const without = (outageSince: number) => withoutOutage(servedAfter(A, B), outageSince, NOON + 9 * HOUR);
+    const earlier = { names: A, since: NOON, until: NOON + HOUR };
+    expect(without(NOON + 3 * HOUR)).toEqual([{ names: B, since: NOON + 7 * HOUR }, earlier]);
+    expect(without(NOON)).toEqual([{ names: B, since: NOON + 9 * HOUR }, earlier]);
   });
 
   it('is undefined when no name is resolved', () => {
