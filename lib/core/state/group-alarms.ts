@@ -41,3 +41,13 @@ export const withAlarmClock = (group: GroupRecord, status: GroupStatus, now: Ins
   // Time alone turns a divergence into a problem, and no pass needs to store that.
   return alarmingSince === troubledSince(status) ? status : { ...status, alarmingSince };
 };
+
+/** Adds the time since which the rollout has raised its alarm. The sweep tells by it which group has raised that alarm first. */
+export const withRolloutClock = <Part extends Pick<GroupStatus, 'rollout'>>(
+  before: GroupStatus,
+  part: Part,
+  now: Instant,
+): Part =>
+  part.rollout?.problem && alarmOf(part.rollout.problem) === 'RolloutsStuck'
+    ? { ...part, rollout: { ...part.rollout, alarmingSince: before.rollout?.alarmingSince ?? now } }
+    : part;

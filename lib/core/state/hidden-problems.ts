@@ -1,0 +1,63 @@
+/**
+ * An alarm notifies only when its state changes (CloudWatch User Guide, "Alarm actions"). So while one group keeps an alarm of the fleet
+ * raised, a later problem of another group needs an event (docs/internals/protocol/health.md#alarms).
+ */
+
+import type { GroupId, Instant } from '../base/ids.js';
+import { DIVERGED_AFTER_MS, troubledSince } from '../group/group-status.js';
+import { findingOf } from '../problem/lasting-problems.js';
+import { alarmOf, type Problem, type ProblemAlarm } from '../problem/problem.js';
+import { groupState, noticesOf, type StateFacts } from './group-state.js';
+
+/** A watched group, and the result of `alarmsOf` for it. */
+export interface AlarmingGroup {
+  readonly id: GroupId;
+  readonly facts: StateFacts;
+  readonly alarms: readonly ProblemAlarm[];
+}
+
+export interface HiddenProblem {
+  readonly group: GroupId;
+  readonly problem: Problem;
+  readonly alarm: ProblemAlarm;
+  /** The group that has raised the alarm first. */
+  readonly raisedBy: GroupId;
+  /** When the event is due. It stays the same while the problem lasts. */
+  readonly dueAt: Instant;
+}
+
+/** Nodes report a certificate this long before it expires. */
+const CERTIFICATE_NOTICE_MS = 14 * 86_400_000;
+
+/** Since when a group that raises an alarm has done so. `SweepMissing` is about no single group. */
+const RAISED_SINCE: Readonly<
+  Record<Exclude<ProblemAlarm, 'SweepMissing'>, (facts: StateFacts) => Instant | undefined>
+> = {
+  GroupsDivergent: ({ status }) => troubledSince(status),
+  BreakersOpen: ({ breaker }) => breaker.openSince,
+  RolloutsStuck: ({ status }) => status.rollout?.alarmingSince,
+  QuorumsLost: ({ status }) => status.noQuorumSince ?? findingOf(status, 'cluster down')?.cause?.since,
+  BackupsLate: ({ status }) => status.backupLateAt,
+  CertificatesEnding: ({ status }) => status.certificate && status.certificate.endsAt - CERTIFICATE_NOTICE_MS,
+};
+
+/** The problems whose alarm another group has raised earlier. A divergence is left out, because it has the event `group.diverged`. */
+export const hiddenProblems = (groups: readonly AlarmingGroup[], now: Instant): readonly HiddenProblem[] =>
+  (Object.keys(RAISED_SINCE) as readonly (keyof typeof RAISED_SINCE)[]).flatMap((alarm) => {
+    const isDivergence = alarm === 'GroupsDivergent';
+    const [first, ...others] = groups
+      .filter(({ facts, alarms }) =>
+        isDivergence ? troubledSince(facts.status) !== undefined : alarms.includes(alarm),
+      )
+      // Only an earlier release stores no time.
+      .map((group) => ({ ...group, since: RAISED_SINCE[alarm](group.facts) ?? 0 }))
+      .sort((one, other) => one.since - other.since);
+    return others.flatMap(({ id, facts, since }) => {
+      if (first === undefined || since === first.since || (isDivergence && facts.status.divergence > 0))
+        return [];
+      const shown = [...groupState(facts, now).problems, ...noticesOf(facts, now)];
+      const problem = shown.find((it) => alarmOf(it) === alarm);
+      const dueAt = isDivergence ? since + DIVERGED_AFTER_MS : since;
+      return problem === undefined ? [] : { group: id, problem, alarm, raisedBy: first.id, dueAt };
+    });
+  });
