@@ -33,6 +33,11 @@ describe('group init', () => {
     },
   );
 
+  it.each(STARTING_KINDS)('gives each group of %s an alarm of its own', async (kind) => {
+    const groups = await groupsOf((await run(`group init ${kind}`)).out);
+    expect(groups).toMatchObject((IDS[kind] ?? []).map(() => ({ Properties: { Alarm: true } })));
+  });
+
   it('says what a cluster needs on AWS', async () => {
     expect((await run('group init etcd')).out).toMatch(
       /fill in:.*# - ImageId: Ubuntu.*# - IamInstanceProfile: .*"member".*# - LogicalIDs: /s,
