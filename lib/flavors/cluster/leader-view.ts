@@ -78,7 +78,10 @@ function currentAfter(
     (answer) => entryOf(leader, answer)?.reachable && (answer.stage === 'started' || wasCurrent(answer)),
   );
   const members = Object.fromEntries(current.map(({ address, member }) => [address, member.id]));
-  return nextCurrent(stored, members, survivorIn(answers, stored) !== undefined);
+  return {
+    ...nextCurrent(stored, members, survivorIn(answers, stored) !== undefined),
+    leader: leader.address,
+  };
 }
 
 /** A failing `Members` may only be a wrong command. It counts as a loss when members with data are missing too. */

@@ -1,8 +1,12 @@
-import { type CurrentMembers, withRedundancy } from '../../../core/cluster/current-members.js';
+import {
+  type CurrentMembers,
+  differsFromStored,
+  withRedundancy,
+} from '../../../core/cluster/current-members.js';
 import { isPresent } from '../../../core/member/instance.js';
 import { declaredSize } from '../../../core/spec/group-spec.js';
 import { recencyOf, volumeNameOf, withNewest } from '../../../core/volumes/newest-data.js';
-import { type PassState, saveEvents, saveGroup } from '../pass-state.js';
+import { type PassState, publishEvent, saveEvents, saveGroup } from '../pass-state.js';
 
 /**
  * Stores which members and volumes are current and which members are copying, by the member list that this pass has just read. The set is written before
@@ -34,9 +38,20 @@ const saveCurrent = async (state: PassState, listed: CurrentMembers): Promise<vo
   const isManaged = watch === 'watched' || watch === 'destroying';
   const volumes = isManaged ? withNewest(known, volumesOf(state, current), now) : undefined;
   const isSame =
-    current.version === status.current?.version && current.aloneSince === status.current.aloneSince;
+    !differsFromStored(current, status.current) && current.aloneSince === status.current?.aloneSince;
   if (isSame && volumes === undefined) return;
+  await publishLeaderChange(state, current);
   await saveGroup(state, { status: { ...status, current }, ...(volumes && { volumes }) }, false);
+};
+
+/** A destroy terminates the leader too, which is no failover. */
+const publishLeaderChange = async (state: PassState, { leader, members }: CurrentMembers): Promise<void> => {
+  const former = state.group.status.current?.leader;
+  if (state.group.watch !== 'watched' || former === undefined || leader === undefined || leader === former)
+    return;
+  await publishEvent(state, 'cluster.leader-changed', `the leader is ${leader}, and was ${former}`, {
+    instance: members[leader],
+  });
 };
 
 const dataVolumeName = ({ runtime, revision }: PassState): string | undefined => {
