@@ -54,6 +54,26 @@ export const orphanedAlarms = ({ cloudformation, cloudwatch }: OrphanedAlarmsCli
   },
 });
 
+/**
+ * Deletes the alarms with this prefix if the stack is removing their control plane.
+ * @returns the reason for a failure, or `undefined` on success. A failed deletion can be retried.
+ */
+export async function removeIfOrphaned(
+  alarms: OrphanedAlarms,
+  stackId: string,
+  prefix: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  try {
+    if (await alarms.isGivenUp(stackId, signal)) await alarms.removeAll(prefix, signal);
+    return undefined;
+  } catch (error) {
+    if (signal.aborted)
+      return 'the time was too short to delete the alarms of all groups: delete the stack again';
+    return `the alarms of the groups were not deleted: ${error instanceof Error ? error.message : String(error)}`;
+  }
+}
+
 /** Lists all names before any deletion, because deletions shift the pages. */
 async function namesOf(
   client: CloudWatchClient,

@@ -49,10 +49,13 @@ export async function diffTemplate(
   const stored = (change: Extract<TemplateChange, { apiFunction: string }>) =>
     storedIfReadable(async () => ((await isHere(change)) ? context.target() : undefined), change.id);
   const destroyed = changes.flatMap((it) => (it.kind === 'removed' && it.policy === 'destroy' ? it.id : []));
-  const warningsOf = async (change: Extract<TemplateChange, { kind: 'removed' }>) => {
-    const properties = await stored(change);
-    if (properties === undefined) return undefined;
-    return (await destroyWarnings(await context.target(), change.id, properties, destroyed)).warnings;
+  const removalOf = async (change: Extract<TemplateChange, { kind: 'removed' }>) => {
+    const properties = change.policy === 'destroy' ? await stored(change) : undefined;
+    if (properties === undefined) return removal(change, undefined);
+    const { warnings } = await destroyWarnings(await context.target(), change.id, properties, destroyed);
+    // The CLI may have set `Protect`, which no deployment checks.
+    const isProtected = change.isProtected || objectOf(properties).Protect === true;
+    return removal({ ...change, isProtected }, warnings);
   };
   const markdown = given.flag('markdown');
   const look: Context = markdown ? { ...context, paint: (_, text) => text } : context;
@@ -67,7 +70,7 @@ export async function diffTemplate(
       case 'unknown':
         return unknownChange(change, change.documents && (await stored(change)), look);
       case 'removed':
-        return removal(change, change.policy === 'destroy' ? await warningsOf(change) : undefined);
+        return removalOf(change);
       default:
         return unplanned(change, ['is a nested stack that changes. Its groups cannot be compared']);
     }

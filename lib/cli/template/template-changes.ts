@@ -24,6 +24,8 @@ export type TemplateChange =
       readonly kind: 'removed';
       readonly policy: 'destroy' | 'unwatch' | 'retain';
       readonly hasInterfaces: boolean;
+      /** Whether the deployed template has `Protect: true`. */
+      readonly isProtected: boolean;
     } & OfGroup)
   | { readonly kind: 'nested'; readonly id: string };
 
@@ -61,7 +63,9 @@ export function templateChanges(stack: DeployedStack, template: Template): reado
       .map(([id, { isRetained, request, apiFunction }]): TemplateChange => {
         const policy = isRetained ? 'retain' : request.OnDelete === 'destroy' ? 'destroy' : 'unwatch';
         const hasInterfaces = String(request.Properties).includes('"NetworkInterfaceIds"');
-        return { kind: 'removed', id: nameOf(id), apiFunction: String(apiFunction), policy, hasInterfaces };
+        const isProtected = String(request.Properties).includes('"Protect":true');
+        const group = { id: nameOf(id), apiFunction: String(apiFunction) };
+        return { kind: 'removed', ...group, policy, hasInterfaces, isProtected };
       }),
     ...[...new Set(nested)]
       .filter((id) => !isSame(references.before.properties(id), references.after.properties(id)))

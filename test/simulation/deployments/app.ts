@@ -38,6 +38,8 @@ export interface App {
   readonly web?: Web;
   readonly tag: string;
   readonly waitMinutes: number;
+  /** The app has the stack "Data" even without a group in it. */
+  readonly keepsSecondStack?: boolean;
 }
 
 export type GroupName = 'kv' | 'web';
@@ -55,6 +57,17 @@ export const sizeOf = (group: Stateful | Web): number =>
 
 export const withKv = (app: App, change: Partial<Stateful>): App =>
   app.kv ? { ...app, kv: { ...app.kv, ...change } } : app;
+
+/** The app without the constructs of these groups, as in an older branch. */
+export const withoutGroups = (app: App, ...groups: readonly GroupName[]): App => {
+  const { kv, web, ...rest } = app;
+  return {
+    ...rest,
+    keepsSecondStack: Boolean(kv?.inSecondStack || web?.inSecondStack),
+    ...(kv && !groups.includes('kv') && { kv }),
+    ...(web && !groups.includes('web') && { web }),
+  };
+};
 
 export const withWeb = (app: App, change: Partial<Web>): App =>
   app.web ? { ...app, web: { ...app.web, ...change } } : app;

@@ -8,6 +8,22 @@ const ROLLBACK = 'lib/app/api/stack-rollback.ts';
 export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryName; readonly rule: Rule })[] =
   [
     {
+      name: 'accept a deployment that lacks a protected group',
+      file: 'lib/app/protect-groups.ts',
+      find: 'dropped.length === 0',
+      replace: 'true',
+      story: 'an older branch lacks a protected group and its neighbour',
+      rule: 'protect',
+    },
+    {
+      name: 'refuse a rollback that lacks a protected group',
+      file: 'lib/app/protect-groups.ts',
+      find: '(await isRollingBack())',
+      replace: 'false',
+      story: 'a new protected group is cancelled',
+      rule: 'stuck',
+    },
+    {
       name: "fail a stack's rollback that does not converge",
       file: HANDLER,
       find: 'if (!rollsBack) throw new GroupResourceError(ended',

@@ -8,6 +8,7 @@ export const RULES = {
   repair: 'a later deployment repairs every group',
   destroy: 'a destroy, and the rollback of a creation, succeed and leave no instance',
   data: 'no volume, no shard and no earlier member of a protected group is lost',
+  protect: 'a deployment that lacks a protected group fails, and deletes no resource and no instance',
   reach: 'the CLI reaches the control plane during an operation',
   steps: 'a step of status that edits a group works, and says to change its stack',
   ca: "a cluster's CA survives, unless the plan says that it is deleted",
@@ -22,6 +23,7 @@ export type Rule = keyof typeof RULES;
 /** What a run counts, besides the rules that it breaks. */
 export const COUNTED = {
   rollback: 'an update was rolled back',
+  refused: 'a deployment lacked a protected group',
   spared: 'a rollback failed to keep a role or a launch template',
   kept: 'a rollback kept a key',
   moved: "the rollback of a moved InstanceGroup took its instances' role, which is a known limit",

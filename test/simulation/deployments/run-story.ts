@@ -13,10 +13,13 @@ import type { Counted, Rule } from './rules.js';
 import { Stack, type Surroundings } from './stack.js';
 import type { Deployment, Incident, Story } from './stories.js';
 import { templatesOf } from './synthesize.js';
-import { type Sight, Witness } from './witness.js';
+import { resourcesOf, type Sight, Witness } from './witness.js';
 
 const isDeployment = (step: Story['steps'][number]): step is Deployment =>
   typeof step === 'object' && 'app' in step;
+
+const lacksProtected = (app: App, inForce: App): boolean =>
+  groupsOf(inForce).some((id) => inForce[id]?.isProtected && app[id] === undefined);
 
 /** Plays a story as the user of a CDK app, who follows the manual. */
 class User {
@@ -65,6 +68,8 @@ class User {
     for (const step of this.#story.steps) {
       if (typeof step === 'string') await this.#incident(step);
       else if (!isDeployment(step)) await this.#world.advance(step.waitMinutes * 60);
+      else if (this.#inForce && lacksProtected(step.app, this.#inForce))
+        await this.#deployOlderBranch(step, this.#inForce);
       // The story needs its stacks.
       else if (!(await this.#deploy(step)) && step.isSound && this.#inForce === undefined) return;
       if (this.#inForce) await this.witness.steps(this.#inForce);
@@ -134,6 +139,15 @@ class User {
     this.#inForce = app;
     if (from === undefined) await this.#fillStore(app);
     return true;
+  }
+
+  /** The user notices the mistake, and goes on with the app that is in force. */
+  async #deployOlderBranch(deployment: Deployment, inForce: App): Promise<void> {
+    const stacks = [...this.#stacks.values()];
+    const [had, before, last] = [resourcesOf(stacks), await this.witness.look(inForce), this.#last];
+    await this.#deploy(deployment);
+    this.witness.lackedProtected(stacks, had, before);
+    this.#last = last;
   }
 
   async #fillStore(app: App): Promise<void> {

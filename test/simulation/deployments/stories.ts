@@ -9,6 +9,7 @@ import {
   type Stateful,
   type Web,
   withKv,
+  withoutGroups,
   withWeb,
 } from './app.js';
 
@@ -142,6 +143,9 @@ export const randomStory = (seed: number): Story => {
       ...(luck.chance(0.1) && !settings.hasWindow ? [failedCreation(luck, first)] : []),
       ...early,
       { app: first, isSound: true },
+      ...(first[group]?.isProtected && luck.chance(0.6)
+        ? [{ app: withoutGroups(first, ...luck.one([[group], groupsOf(first)])) }]
+        : []),
       ...before,
       {
         // Two groups, slow shutdowns and moves of shards can take long.
@@ -215,7 +219,33 @@ const rolledBack = (first: App, app: App, more: Partial<Deployment> = {}): Story
 
 const store = (members: string) => kv('shards', { members, waits: false });
 
+const PROTECTED = kv('pet', { isProtected: true });
+const BESIDE_WEB = { ...PROTECTED, web: WEB };
+const IN_SECOND_STACK = withKv(PROTECTED, { inSecondStack: true });
+const WITHOUT_KV = { app: withoutGroups(PROTECTED, 'kv') };
+
 export const STORIES = {
+  'a protected group is removed twice': { group: 'kv', steps: [created(PROTECTED), WITHOUT_KV, WITHOUT_KV] },
+  'an older branch lacks a protected group and its neighbour': {
+    group: 'kv',
+    steps: [created(BESIDE_WEB), { app: withoutGroups(BESIDE_WEB, 'kv', 'web') }],
+  },
+  'a protected group is removed from another stack': {
+    group: 'kv',
+    steps: [created(IN_SECOND_STACK), { app: withoutGroups(IN_SECOND_STACK, 'kv') }],
+  },
+  'a group is unprotected, removed and declared again': {
+    group: 'kv',
+    steps: [PROTECTED, kv('pet'), WITHOUT_KV.app, kv('pet')].map(created),
+  },
+  'the end of a protection is rolled back': {
+    group: 'kv',
+    steps: [created(PROTECTED), { app: kv('pet'), failsAfter: 'all' }, WITHOUT_KV],
+  },
+  'a new protected group is cancelled': {
+    group: 'web',
+    steps: [created(web()), { app: BESIDE_WEB, failsAfter: 1 }],
+  },
   'a release is rolled back': rolledBack(web(), web({ image: IMAGES.new })),
   'a freeze holds a rollback': rolledBack(web(), web({ type: NEW_TYPE }), {
     beforeRollback: 'a user freezes',

@@ -37,6 +37,9 @@ export interface Rollback {
   readonly incidents: ReadonlySet<Incident>;
 }
 
+export const resourcesOf = (stacks: readonly Stack[]): readonly string[] =>
+  stacks.flatMap(({ name, resources }) => [...resources.keys()].map((id) => `${name}/${id}`));
+
 /** Judges a story by the cloud's own records, the stacks, and what the API and the command line show a user. */
 export class Witness {
   readonly violations: Finding[] = [];
@@ -157,6 +160,21 @@ export class Witness {
       if (isOnlyGrown && !incidents.has('a user changes the type') && lost.length > 0)
         this.breaks('data', `the protected member ${lost[0]?.id} was terminated`);
     }
+  }
+
+  /** A deployment has lacked a protected group. `had` are the stacks' resources before it. */
+  lackedProtected(stacks: readonly Stack[], had: readonly string[], before: Sight): void {
+    this.counted.add('refused');
+    const has = resourcesOf(stacks);
+    const running = [...before.specs.keys()].flatMap((it) => this.#world.members(it)).map(({ id }) => id);
+    const lost = [
+      ...had.filter((it) => !has.includes(it)),
+      ...before.members.flatMap(({ id }) => (running.includes(id) ? [] : id)),
+    ];
+    if (lost.length > 0) this.breaks('protect', `the deployment has deleted ${lost.join(', ')}`);
+    const isRefused = ({ status, reason = '' }: Stack) =>
+      status === 'UPDATE_ROLLBACK_COMPLETE' && reason.includes('lacks the protected');
+    if (!stacks.some(isRefused)) this.breaks('protect', 'no stack has refused the deployment');
   }
 
   /** Checks the steps that `status` offers now. */
