@@ -22,6 +22,7 @@ interface Declared {
   readonly subnet?: object;
   readonly init?: string | object;
   readonly alarm?: boolean;
+  readonly protect?: boolean;
   readonly resource?: object;
   readonly api?: object;
 }
@@ -33,10 +34,11 @@ const template = (declared: Declared = {}, resources: object = {}, sections: obj
     subnet = ref('Subnet'),
     init = 'start',
     alarm = false,
+    protect = false,
     api = ref('Api'),
   } = declared;
   const parts = [
-    `{"Alarm":${alarm},"Instance":{"Properties":{"Type":"${type}","Subnet":"`,
+    `{"Alarm":${alarm},${protect ? '"Protect":true,' : ''}"Instance":{"Properties":{"Type":"${type}","Subnet":"`,
     subnet,
     '","Profile":"',
     attribute('Profile', 'Arn'),
@@ -318,6 +320,15 @@ describe('group diff of a template', () => {
   ])('names a removed group with %j', async (resource, text) => {
     const { exitCode, out } = await diff(template({ resource }), template({}, { Db: undefined }));
     expect([exitCode, out]).toEqual([5, expect.stringContaining(text)]);
+  });
+
+  it.each([
+    ['its template', { protect: true }, {}, true],
+    ['the CLI', {}, { stored: { Protect: true } }, true],
+    ['nobody', {}, { stored: {} }, false],
+  ])('warns against the removal of a group that %s has protected', async (_, declared, situation, warns) => {
+    const { out } = await diff(template(declared), template({}, { Db: undefined }), situation);
+    expect(/do not deploy this.*first deploy all stacks with "Protect": false/s.test(out)).toBe(warns);
   });
 
   it('names a nested stack that changes, and a group of another control plane', async () => {

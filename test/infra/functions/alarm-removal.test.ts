@@ -31,6 +31,7 @@ describe('the removal of alarms', () => {
         {
           ServiceToken: { 'Fn::GetAtt': [functionId(), 'Arn'] },
           Prefix: 'holdfast:Holdfast:',
+          Stacks: ['Holdfast'],
           ServiceTimeout: '360',
         },
       ],
