@@ -40,6 +40,7 @@ const denied = Object.assign(new Error('not authorized'), { name: 'AccessDeniedE
 const LAUNCHER = 'arn:aws:iam::123456789012:role/reconcile';
 const toInternet = { DestinationCidrBlock: '0.0.0.0/0', GatewayId: 'igw-1' };
 const toNat = { DestinationCidrBlock: '0.0.0.0/0', NatGatewayId: 'nat-1' };
+const toCompany = { DestinationCidrBlock: '10.0.0.0/8', TransitGatewayId: 'tgw-1' };
 
 /** The routes of the group's subnet, and of all others. */
 const route = (own: readonly EC2.Route[], main: readonly EC2.Route[] = [toInternet]) =>
@@ -306,11 +307,57 @@ it.each<[CheckName, string, () => unknown, RegExp]>([
     () => route([{ DestinationCidrBlock: '0.0.0.0/0', TransitGatewayId: 'tgw-1' }]),
     /^not checked .*tgw-1/,
   ],
+  ['network', 'all endpoints', () => [route([]), endpoints('ssm', 'ssmmessages')], /^ok .*VPC endpoints/],
   [
     'network',
-    'all endpoints',
-    () => [route([]), endpoints('ssm', 'ssmmessages', 'ec2messages')],
-    /^ok .*VPC endpoints/,
+    "the NAT gateway of a shared VPC's owner",
+    () =>
+      ec2
+        .on(EC2.DescribeNatGatewaysCommand)
+        .rejects(Object.assign(new Error('NAT gateway nat-1 was not found'), { name: 'NatGatewayNotFound' })),
+    /^not checked .*nat-1, which this account cannot see/,
+  ],
+  [
+    'network',
+    'a NAT gateway that EC2 leaves out',
+    () => ec2.on(EC2.DescribeNatGatewaysCommand).resolves({}),
+    /^not checked .*nat-1, which this account cannot see/,
+  ],
+  [
+    'network',
+    "a company's endpoints behind a transit gateway",
+    () => route([toCompany]),
+    /^not checked .*endpoints behind tgw-1. If not, it has no route/,
+  ],
+  [
+    'network',
+    'a black hole beside a transit gateway',
+    () => route([toCompany, { ...toNat, State: 'blackhole' }]),
+    /^failed .*has no route/,
+  ],
+  [
+    'network',
+    "the endpoints of a shared VPC's owner",
+    () => [
+      route([]),
+      ec2.on(EC2.DescribeSubnetsCommand).resolves({
+        Subnets: [
+          { SubnetId: 'subnet-1', VpcId: 'vpc-1', CidrBlock: '10.0.1.0/24', OwnerId: '210987654321' },
+        ],
+      }),
+    ],
+    /^not checked .*endpoints of account 210987654321/,
+  ],
+  [
+    'network',
+    'endpoints whose names are in a hosted zone',
+    () => [
+      route([]),
+      ec2.on(EC2.DescribeVpcEndpointsCommand).resolves({
+        VpcEndpoints: ['a.ssm', 'a.ssmmessages'].map((ServiceName) => ({ ServiceName, State: 'Available' })),
+      }),
+    ],
+    /^not checked .*without private DNS/,
   ],
   ['network', 'too few endpoints', () => [route([]), endpoints('ssm')], /^failed /],
   [
@@ -378,9 +425,9 @@ it('requires a route to S3 for InstallSsmAgent, whatever the flavor', async () =
   const line = () => lines('network', { groups: [{ ID, Properties: { ...Properties, Instance } }] });
   route([]);
   expect(await line()).toMatch(/^failed .*has no route/);
-  endpoints('ssm', 'ssmmessages', 'ec2messages');
+  endpoints('ssm', 'ssmmessages');
   expect(await line()).toMatch(/^warning .*add an endpoint for s3/);
-  endpoints('ssm', 'ssmmessages', 'ec2messages', 's3');
+  endpoints('ssm', 'ssmmessages', 's3');
   expect(await line()).toMatch(/^ok /);
 });
 
