@@ -3,6 +3,7 @@ import { App, CfnOutput, Duration, RemovalPolicy, Stack } from 'aws-cdk-lib';
 import { type EventPattern, Match, Rule, Schedule } from 'aws-cdk-lib/aws-events';
 import { SqsQueue } from 'aws-cdk-lib/aws-events-targets';
 import type { Role } from 'aws-cdk-lib/aws-iam';
+import { Key } from 'aws-cdk-lib/aws-kms';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
 import { buildLambdas } from '../../bin/build/build.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
@@ -20,7 +21,7 @@ await buildLambdas(bundles);
 const stackName = String(app.node.getContext('stackName'));
 const removalPolicy = RemovalPolicy.DESTROY;
 const plane = new Stack(app, 'Plane', { stackName });
-/** The default one of the region: `--full` gives it, for what it adds. */
+/** Only `--full` gives the network, for what it adds. */
 const network: unknown = app.node.tryGetContext('network');
 const nodeRoles: Role[] = [];
 if (typeof network === 'string') {
@@ -30,9 +31,11 @@ if (typeof network === 'string') {
   new CfnOutput(plane, 'MembersProfile', { value: members.instanceProfileArn });
 }
 const petInterface: unknown = app.node.tryGetContext('petInterface');
+const volumeKey: unknown = app.node.tryGetContext('volumeKey');
 const controlPlane = new ControlPlane(plane, 'ControlPlane', {
   ...{ name: stackName, outputPrefix: '', bundles, removalPolicy, nodeRoles },
   networkInterfaces: typeof petInterface === 'string' ? [petInterface] : [],
+  volumeKeys: typeof volumeKey === 'string' ? [Key.fromKeyArn(plane, 'VolumeKey', volumeKey)] : [],
 });
 const cancelled: unknown = app.node.tryGetContext(CANCELLED);
 if (typeof cancelled === 'string')

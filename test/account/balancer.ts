@@ -2,8 +2,8 @@ import { CfnOutput, type Stack } from 'aws-cdk-lib';
 import { CfnListener, CfnLoadBalancer, CfnTargetGroup } from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import type { Network } from './read-account.js';
 
-/** A load balancer within the default network, which asks its targets on the port of SSH: every image answers there. */
-export function balancerIn(stack: Stack, { vpc, subnets, securityGroup }: Network): void {
+/** A load balancer within the run's network, which asks its targets on the port of SSH: every image answers there. */
+export function balancerIn(stack: Stack, { vpc, subnets, securityGroup }: Required<Network>): void {
   const [port, protocol] = [22, 'TCP'];
   const targets = new CfnTargetGroup(stack, 'Targets', {
     ...{ port, protocol, targetType: 'instance', vpcId: vpc },
@@ -11,7 +11,7 @@ export function balancerIn(stack: Stack, { vpc, subnets, securityGroup }: Networ
   });
   const balancer = new CfnLoadBalancer(stack, 'Balancer', {
     ...{ type: 'network', scheme: 'internal', subnets: [...subnets] },
-    // The default group of a network lets its own members in, and instances are in it, too.
+    // The group admits its own members, and the instances are in it too.
     securityGroups: [securityGroup],
   });
   new CfnListener(stack, 'Listener', {

@@ -2,6 +2,7 @@ import { CloudFormationClient } from '@aws-sdk/client-cloudformation';
 import { CloudWatchClient } from '@aws-sdk/client-cloudwatch';
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
+import { KMSClient } from '@aws-sdk/client-kms';
 import { LambdaClient } from '@aws-sdk/client-lambda';
 import { S3Client } from '@aws-sdk/client-s3';
 import { SFNClient } from '@aws-sdk/client-sfn';
@@ -18,6 +19,7 @@ export const clientsOf = ({ AWS_ENDPOINT_URL }: NodeJS.ProcessEnv) => ({
   cloudformation: new CloudFormationClient(PATIENCE),
   cloudwatch: new CloudWatchClient(PATIENCE),
   ec2: new EC2Client(PATIENCE),
+  kms: new KMSClient(PATIENCE),
   lambda: new LambdaClient(PATIENCE),
   // A local endpoint has no name for each bucket.
   s3: new S3Client({ ...PATIENCE, forcePathStyle: AWS_ENDPOINT_URL !== undefined }),

@@ -20,6 +20,8 @@ it.each([
     'assumed-role/HoldfastTry-Reconcile is not authorized to perform this because no identity-based policy allows it',
     0,
   ],
+  ['This AWS account currently does not support creating load balancers.', 1],
+  ['OperationNotPermitted: The instance may not be terminated', 0],
   ['InternalError', 0],
 ])('skips a question only if the account denies it: %s', async (message, skipped) => {
   const trail = newTrail();

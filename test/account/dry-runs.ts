@@ -49,7 +49,10 @@ const titleOf = ({ name }: Launch): string => `dry run: ${name}`;
 /** Sends each launch as a commit's dry run does. Nothing is launched, and the report keeps EC2's error for each. */
 export async function askDryRuns(asked: Asked & Made): Promise<void> {
   const { clients, trail } = asked;
-  const { RunInstancesInput } = instanceOf(asked).Properties;
+  const { RunInstancesInput } = instanceOf(
+    asked,
+    asked.placement && { SubnetId: asked.placement.subnets[0] },
+  ).Properties;
   for (const launch of LAUNCHES)
     await ask(asked, titleOf(launch), async () => {
       const { images } = await pinResolver(clients).resolve({ RunInstancesInput });

@@ -12,18 +12,26 @@ import { zonesWith } from './zones.js';
 type WithEc2 = Pick<Clients, 'ec2'>;
 
 /**
- * Creates the pet's interface in a default subnet, whose public addressing it inherits (EC2 User Guide, "Elastic network
+ * Creates the pet's interface in one of the run's subnets, whose public addressing it inherits (EC2 User Guide, "Elastic network
  * interfaces"). It belongs to no stack: an interrupted run deletes the control plane while the pet still holds it.
  */
-export async function createPetInterface({ ec2 }: WithEc2, { stack, instanceType }: Made): Promise<string> {
+export async function createPetInterface(
+  { ec2 }: WithEc2,
+  { stack, instanceType, placement }: Made,
+): Promise<string> {
   const zones = await zonesWith(ec2, [instanceType]);
-  const Filters = [{ Name: 'default-for-az', Values: ['true'] }];
+  const Filters = [
+    placement
+      ? { Name: 'subnet-id', Values: [...placement.subnets] }
+      : { Name: 'default-for-az', Values: ['true'] },
+  ];
   const { Subnets = [] } = await ec2.send(new DescribeSubnetsCommand({ Filters }));
   const SubnetId = Subnets.find(({ AvailabilityZone = '' }) => zones.includes(AvailabilityZone))?.SubnetId;
   if (SubnetId === undefined) throw new Error(`no zone with a default subnet offers ${instanceType}`);
   const { NetworkInterface } = await ec2.send(
     new CreateNetworkInterfaceCommand({
       SubnetId,
+      ...(placement && { Groups: [placement.securityGroup] }),
       Description: `Holdfast: pet of ${LEDGER}`,
       TagSpecifications: [{ ResourceType: 'network-interface', Tags: [{ Key: TRY_TAG, Value: stack }] }],
     }),

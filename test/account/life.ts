@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   DescribeInstancesCommand,
   DescribeSubnetsCommand,
+  paginateDescribeNetworkInterfaces,
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
 import { askCheckBurst } from './check-burst.js';
@@ -20,6 +21,8 @@ export interface Life extends Asked, Made {
   /** Of its stacks. */
   readonly tags: Readonly<Record<string, string>>;
   readonly bucket: string;
+  /** The ARN of the account's default EBS key, if the customer manages it. */
+  readonly volumeKey?: string;
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
 }
@@ -68,7 +71,12 @@ export async function placeOf({ clients, plane }: Life, count: number): Promise<
   );
   const subnet = Reservations[0]?.Instances?.[0]?.SubnetId ?? '';
   const { Subnets = [] } = await clients.ec2.send(new DescribeSubnetsCommand({ SubnetIds: [subnet] }));
-  return { subnet, addresses: lastAddresses(Subnets[0]?.CidrBlock ?? '', count) };
+  const taken: string[] = [];
+  const Filters = [{ Name: 'subnet-id', Values: [subnet] }];
+  for await (const page of paginateDescribeNetworkInterfaces({ client: clients.ec2 }, { Filters }))
+    for (const { PrivateIpAddresses = [] } of page.NetworkInterfaces ?? [])
+      taken.push(...PrivateIpAddresses.flatMap(({ PrivateIpAddress }) => PrivateIpAddress ?? []));
+  return { subnet, addresses: lastAddresses(Subnets[0]?.CidrBlock ?? '', count, taken) };
 }
 
 /** Terminates a member behind Holdfast's back, and waits until another has taken its place. */

@@ -7,7 +7,7 @@ import { type Clients, clientsOf, errorText } from './clients.js';
 import { costsOf, dollars } from './costs.js';
 import { refuseWhatIsNotOurs, refuseWhileInUse } from './earlier-run.js';
 import { HELP, type Options, Refusal, readOptions } from './options.js';
-import { readAccount } from './read-account.js';
+import { type Account, readAccount } from './read-account.js';
 import { findLeft, leftText, removeAll } from './remove.js';
 import { runLife } from './run.js';
 
@@ -36,7 +36,7 @@ const planText = ({ stack, instanceType, idleMinutes, full }: Options, where: st
   launch one on Spot, and have EC2 take it back
   found three members of etcd, roll them, and terminate one
   deploy the release before over this one, and this one again
-  deploy a StatefulGroup with four members of etcd, shrink it to three, and remove it`;
+  deploy a StatefulGroup with four members of etcd, shrink it to three, remove it twice while it is protected, and then for good`;
   const production = `
   deploy the app of the production page with PostgreSQL, write a key and a row from a client, and wait for a backup`;
   return `${where} A run would
@@ -54,8 +54,8 @@ Nothing was changed. To do it, add --yes-this-costs-money.`;
 };
 
 /** Prints the doctor's report. @throws {Refusal} when a check failed. */
-async function refuseUnfit(options: Options): Promise<void> {
-  const { region, findings } = await checkAccount(options);
+async function refuseUnfit(options: Options, account: Account): Promise<void> {
+  const { region, findings } = await checkAccount(options, account);
   say(`${reportText(region, findings, paintFor(process.stdout, process.env))}\n`);
   const failed = findings.filter(({ status }) => status === 'failed').map(({ subject }) => subject);
   if (failed.length > 0) throw new Refusal(`fix the failed checks above: ${failed.join('; ')}`);
@@ -64,9 +64,9 @@ async function refuseUnfit(options: Options): Promise<void> {
 /** Where a run would go, or why it would not begin. */
 const whereText = async (clients: Clients, options: Options): Promise<string> => {
   try {
-    const { id, region } = await readAccount(clients);
-    await refuseUnfit(options);
-    return `Account ${id}, region ${region}.`;
+    const account = await readAccount(clients, options);
+    await refuseUnfit(options, account);
+    return `Account ${account.id}, region ${account.region}, VPC ${account.network.vpc}.`;
   } catch (error) {
     if (error instanceof Refusal) return `It cannot begin yet: ${error.message}.`;
     throw error;
@@ -108,14 +108,14 @@ async function main(): Promise<number> {
     await clean(clients, options);
     return 0;
   }
-  const account = await readAccount(clients);
+  const account = await readAccount(clients, options);
   process.env.AWS_REGION = account.region;
   refuseUnwritable(options.report);
   await refuseWhileInUse(clients.cloudformation, options.stack);
   const signal = stopping(options);
   await clean(clients, options);
   // After the cleaning, since instances of an earlier run count against the quota.
-  await refuseUnfit(options);
+  await refuseUnfit(options, account);
   const look = { width: process.stdout.columns || 120, paint: paintFor(process.stdout, process.env) };
   const isAsBelieved = await runLife({ options, account, clients, say, look, signal });
   if (signal.aborted) return 130;

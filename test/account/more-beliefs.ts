@@ -8,6 +8,7 @@ import {
   timeOf,
 } from './look-back.js';
 import { PRODUCTION_BELIEFS } from './production.js';
+import { PROTECTION_BELIEF } from './protection.js';
 
 /** What only `--full` can see, in the order of its life. */
 export const MORE_BELIEFS: readonly Belief[] = [
@@ -187,5 +188,6 @@ export const MORE_BELIEFS: readonly Belief[] = [
     expected: { is: 3 },
     seen: ({ answers }) => answers.interfacesAfterShrink,
   },
+  PROTECTION_BELIEF,
   ...PRODUCTION_BELIEFS,
 ];

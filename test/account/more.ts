@@ -51,7 +51,13 @@ export async function playMore(life: Life): Promise<void> {
   // Each is sure of its end only after a minute.
   if (committed.length > 0) await untilDestroyed(life, ...committed);
   if (targets) await ask(life, 'targetsLeft', () => targetsIn(life, targets));
-  await unlessDenied(trail, 'the change of releases', () => changeReleases(life));
+  const change = 'the change of releases';
+  if (life.volumeKey === undefined) await unlessDenied(trail, change, () => changeReleases(life));
+  else
+    trail.skipped.push({
+      step: change,
+      why: "the earlier release's template may not use the default EBS key",
+    });
 }
 
 /** One instance behind a load balancer, and the one that takes its place. */

@@ -17,6 +17,8 @@ export interface Options {
   /** Of the stack, and of all that belongs to it. */
   readonly stack: string;
   readonly instanceType: string;
+  /** Empty for the default VPC. */
+  readonly subnets: readonly string[];
   readonly idleMinutes: number;
   readonly region?: string;
   readonly profile?: string;
@@ -33,10 +35,11 @@ differed from our assumptions about AWS, and removes everything that it created.
   --full                   also a target group, a Spot instance that EC2 takes back, an ensemble of etcd that is rolled and
                            loses a member, and a cancelled deployment;
                            then the release before is deployed over this one, and this one again; then a StatefulGroup
-                           is deployed and shrunk; last, the app of the production page is deployed, written to and backed up
+                           is deployed, shrunk and protected; last, the app of the production page is deployed in a VPC of its own
   --clean                  only remove what an earlier run left
   --name WORD              a second run beside another one in the same account and region
   --instance-type TYPE     t3.micro unless given, the smallest that accounts on AWS's free plan may launch
+  --subnets ID,ID          launch into these subnets of one VPC instead of the default VPC; they need a route to the internet
   --idle-minutes N         the pause before the commit that tests idle connections; 10 unless given
   --region, --profile      as for the AWS CLI; else from the environment
   --report FILE            try-aws.json unless given
@@ -54,6 +57,12 @@ export function readOptions(argv: readonly string[]): Options {
     throw new Refusal(`--idle-minutes "${idle}" must be a whole number from 0 to 99`);
   if (name !== undefined && !/^[A-Za-z0-9]{1,12}$/.test(name))
     throw new Refusal(`--name "${name}" must be 1 to 12 letters and digits: it becomes part of names on AWS`);
+  const subnets = [...new Set(values.subnets?.split(','))];
+  const wrong = subnets.find((it) => !/^subnet-[\da-f]+$/.test(it));
+  if (wrong !== undefined)
+    throw new Refusal(
+      `--subnets has "${wrong}": give subnet IDs with commas between them, such as subnet-0a1,subnet-0b2`,
+    );
   return {
     agreed: values['yes-this-costs-money'] === true,
     clean: values.clean === true,
@@ -61,6 +70,7 @@ export function readOptions(argv: readonly string[]): Options {
     full: values.full === true,
     stack: name === undefined ? STACK : `${STACK}-${name}`,
     instanceType: values['instance-type'] ?? 't3.micro',
+    subnets,
     idleMinutes: Number(idle),
     report: values.report ?? 'try-aws.json',
     ...(region === undefined ? {} : { region }),
@@ -80,6 +90,7 @@ const parsed = (argv: readonly string[]) => {
         help: { type: 'boolean', short: 'h' },
         name: { type: 'string' },
         'instance-type': { type: 'string' },
+        subnets: { type: 'string' },
         'idle-minutes': { type: 'string' },
         region: { type: 'string' },
         profile: { type: 'string' },

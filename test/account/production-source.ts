@@ -14,6 +14,8 @@ export interface ProductionWish {
   readonly zones: readonly string[];
   /** The folder of the functions' code. */
   readonly bundles: string;
+  /** The ARN of the account's default EBS key, if the customer manages it. */
+  readonly volumeKey?: string;
 }
 
 /**
@@ -22,13 +24,15 @@ export interface ProductionWish {
  * @throws if the page no longer has a text that must be replaced, so that a run never deploys over a user's stack `Prod`.
  */
 export function productionSource(
-  { stack, region, zones, bundles }: ProductionWish,
+  { stack, region, zones, bundles, volumeKey }: ProductionWish,
   page = readFileSync(PAGE, 'utf8'),
 ): string {
   const json = JSON.stringify;
+  const keys = volumeKey === undefined ? '' : `Key.fromKeyArn(stack, 'VolumeKey', ${json(volumeKey)})`;
+  const plane = json({ name: stack, bundles, removalPolicy: 'destroy' });
   const changes = [
     ["new App(), 'Prod'", `new App(), ${json(stack)}`],
-    ["{ name: 'Prod' }", json({ name: stack, bundles, removalPolicy: 'destroy' })],
+    ["{ name: 'Prod' }", `{ ...${plane}, volumeKeys: [${keys}] }`],
     ['/holdfast/Prod/', `/holdfast/${stack}/`],
     ["region: 'eu-west-1'", `region: ${json(region)}`],
     ["['eu-west-1a', 'eu-west-1b', 'eu-west-1c']", json(zones)],
@@ -40,6 +44,7 @@ export function productionSource(
     source = source.replace(from, () => to);
   }
   return `import { CfnOutput, RemovalPolicies, Tags } from 'aws-cdk-lib';
+import { Key } from 'aws-cdk-lib/aws-kms';
 ${source}
 const postgres = new StatefulGroup(stack, 'postgres', {
   controlPlane, vpc, hostedZone, backupBucket,

@@ -5,6 +5,7 @@ import { ARCHIVE_PAGES_BELIEF, countArchivePages } from './archive-pages.js';
 import { isReadBack, keyScript } from './client-key.js';
 import { rowScript } from './client-row.js';
 import { unlessDenied } from './denial.js';
+import { isDeployed } from './deploy-allowed.js';
 import { deployApp } from './deploy-app.js';
 import type { Belief } from './judge.js';
 import { type Life, membersOf, step } from './life.js';
@@ -26,6 +27,10 @@ export async function playProduction(life: Life, region: string): Promise<void> 
   const { clients, tags, folder, signal, trail } = life;
   const stack = productionStackOf(life.stack);
   const name = "the production page's app";
+  if (!isDeployed(trail, 'balancer')) {
+    trail.skipped.push({ step: name, why: 'its PostgreSQL needs a load balancer' });
+    return;
+  }
   await unlessDenied(trail, name, async () => {
     const zones = (await zonesWith(clients.ec2, ['t3.small', 't3.micro'])).slice(0, 3);
     if (zones.length < 3) {
@@ -35,7 +40,7 @@ export async function playProduction(life: Life, region: string): Promise<void> 
       });
       return;
     }
-    const context = { place: JSON.stringify({ region, zones }) };
+    const context = { place: JSON.stringify({ region, zones, volumeKey: life.volumeKey }) };
     await step(life, 'production', `${name} is deployed as stack ${stack}`, () =>
       deployApp({ app: APP, isNewApp: true, output: 'production.out', stack, tags, folder, signal, context }),
     );

@@ -18,7 +18,9 @@ import { STACK_TAG, VOLUME_TAG } from '../../lib/core/member/tags.js';
 import { type Clients, errorText } from './clients.js';
 import { interfacesOf, removeFreeInterfaces } from './interfaces.js';
 import { documentOf, planesOf, productionStackOf, stacksOf, TRY_TAG, watchStackOf } from './names.js';
-import { removeStack, stackOf } from './stacks.js';
+import { liftGroupProtection } from './protection.js';
+import { removeSecurityGroups, securityGroupsOf } from './security-group.js';
+import { removeStack, resourcesOf, stackOf } from './stacks.js';
 import { liftProtection } from './stop-protection.js';
 
 const LOOK_EVERY_MS = 3_000;
@@ -33,6 +35,7 @@ export interface Left {
   readonly instances: readonly string[];
   readonly volumes: readonly string[];
   readonly interfaces: readonly string[];
+  readonly securityGroups: readonly string[];
   readonly alarms: readonly string[];
   readonly parameters: readonly string[];
   readonly documents: readonly string[];
@@ -64,6 +67,7 @@ export async function findLeft(clients: Clients, stack: string): Promise<Left> {
     instances: await instancesOf(clients, stack),
     volumes: (await volumesOf(clients, stack)).map(({ id }) => id),
     interfaces: (await interfacesOf(clients, stack)).map(({ id }) => id),
+    securityGroups: await securityGroupsOf(clients, stack),
     alarms,
     parameters,
     documents,
@@ -76,6 +80,7 @@ export const leftText = ({
   instances,
   volumes,
   interfaces,
+  securityGroups,
   alarms,
   parameters,
   documents,
@@ -85,6 +90,7 @@ export const leftText = ({
     ...instances,
     ...volumes,
     ...interfaces,
+    ...securityGroups,
     ...alarms,
     ...parameters,
     ...documents,
@@ -102,16 +108,25 @@ export async function removeAll(clients: Clients, stack: string): Promise<void> 
     () => removeFreeInterfaces(clients, stack),
     // Its NAT gateways cost the most.
     () => removeStack(clients, productionStackOf(stack)),
-    () => removeStack(clients, stack),
+    () => removePlane(clients, stack),
     () => removeLoose(clients, stack),
     () => removeStack(clients, watchStackOf(stack)),
     () => removeVolumes(clients, stack),
     () => removeFreeInterfaces(clients, stack),
+    () => removeSecurityGroups(clients, stack),
   ];
   const failures: unknown[] = [];
   for (const part of parts) await part().catch((error: unknown) => failures.push(error));
   if (failures.length > 0) throw new AggregateError(failures, failures.map(errorText).join('; '));
 }
+
+/** Before each attempt the stack is at rest, so no rollback can restore the protection. */
+const removePlane = (clients: Clients, stack: string): Promise<void> =>
+  removeStack(clients, stack, async () => {
+    const groups = await resourcesOf(clients.cloudformation, stack, 'Custom::HoldfastGroup');
+    // If the control plane does not answer, the deletion reports what is left.
+    if (groups.length > 0) await liftGroupProtection(stack).catch(() => undefined);
+  });
 
 /** Removes the instances, alarms, parameters and documents, which belong to no stack. */
 async function removeLoose(clients: Clients, stack: string): Promise<void> {

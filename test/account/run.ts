@@ -26,6 +26,7 @@ import { askOfStack } from './questions.js';
 import type { Account } from './read-account.js';
 import { findLeft, leftText, removeAll } from './remove.js';
 import { isAsBelieved, reportJson, reportText } from './report.js';
+import { createSecurityGroup } from './security-group.js';
 import { shrinkStateful } from './shrink-stateful.js';
 import { eventsOf, outputOf } from './stacks.js';
 import { askStopProtection } from './stop-protection.js';
@@ -55,10 +56,19 @@ export async function runLife(run: Run): Promise<boolean> {
   };
   try {
     const tags = { [RUN_TAG]: `${hostname()}/${process.pid}` };
-    const petInterface = await createPetInterface(clients, options);
+    const { network, volumeKey } = account;
+    const securityGroup = network.securityGroup ?? (await createSecurityGroup(clients, stack, network.vpc));
+    const made = {
+      stack,
+      instanceType: options.instanceType,
+      ...(options.subnets.length > 0 && { placement: { subnets: network.subnets, securityGroup } }),
+      ...(volumeKey !== undefined && { volumeKey }),
+    };
+    const petInterface = await createPetInterface(clients, made);
     const context: Readonly<Record<string, string>> = {
       petInterface,
-      ...(options.full && { network: JSON.stringify(account.network) }),
+      ...(volumeKey !== undefined && { volumeKey }),
+      ...(options.full && { network: JSON.stringify({ ...network, securityGroup }) }),
     };
     const asked = { clients, stack, folder, trail, say, signal };
     let deployed = context;
@@ -78,7 +88,7 @@ export async function runLife(run: Run): Promise<boolean> {
     await step(asked, 'first answer', 'it is asked for the first time', () => plane.holdfast('group', 'ls'));
     await askOfStack(asked);
     const bucket = await outputOf(clients.cloudformation, stack, 'ConfigBucket');
-    const life = { ...asked, plane, bucket, tags, instanceType: options.instanceType };
+    const life = { ...asked, ...made, plane, bucket, tags };
     await play(life);
     await askDryRuns(life);
     await askLargeReads(life);

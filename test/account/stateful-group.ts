@@ -4,7 +4,7 @@ import { type ControlPlane, Software, StatefulGroup } from '../../lib/index.js';
 import { UBUNTU_PARAMETER } from './documents.js';
 import { STATEFUL, TRY_TAG } from './names.js';
 
-/** The `StatefulGroup` of a run, in one default subnet. */
+/** The `StatefulGroup` of a run, in one subnet. */
 export interface StatefulWish {
   readonly vpc: string;
   readonly subnet: string;
@@ -12,11 +12,12 @@ export interface StatefulWish {
   readonly range: string;
   readonly addresses: readonly string[];
   readonly instanceType: string;
+  readonly isProtected?: boolean;
 }
 
 /**
- * Adds etcd with volumes to a stack. Its members reach the internet because an interface inherits the subnet's public
- * addressing (EC2 User Guide, "Elastic network interfaces").
+ * Adds etcd with volumes to a stack. In a public subnet, its members reach the internet because an interface inherits the
+ * subnet's public addressing (EC2 User Guide, "Elastic network interfaces").
  */
 export function statefulIn(stack: Stack, controlPlane: ControlPlane, wish: StatefulWish): void {
   const group = new StatefulGroup(stack, STATEFUL, {
@@ -32,6 +33,7 @@ export function statefulIn(stack: Stack, controlPlane: ControlPlane, wish: State
     software: Software.etcd(),
     members: Object.fromEntries(wish.addresses.map((address, index) => [`m${index}`, address])),
     volumes: { data: { size: Size.gibibytes(1) } },
+    properties: { Protect: wish.isProtected === true },
   });
   Tags.of(group).add(TRY_TAG, controlPlane.stackTag);
 }
