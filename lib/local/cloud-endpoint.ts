@@ -187,6 +187,20 @@ export const cloudEndpoint = (
       if (Pid === undefined) throw new CloudRefusal(`"${id}" is powered off`);
       return { Pid };
     },
+    'Cloud.Fill': (params) => {
+      const [id, { Percent }] = [known(params), params];
+      if (typeof Percent !== 'number' || !(Percent >= 0 && Percent <= 100))
+        throw new CloudRefusal(
+          `Percent is ${JSON.stringify(Percent)}; give a number from 0 to 100`,
+          'InvalidInput',
+        );
+      if (machines?.fill === undefined)
+        throw new CloudRefusal(
+          'only simulated disks can be filled; on a real node, write a large file in "holdfast shell"',
+        );
+      if (cloud.ec2.instance(id)?.state !== 'running') throw new CloudRefusal(`"${id}" is not running`);
+      return { Mount: machines.fill(id, Percent) };
+    },
     'Cloud.CutOff': befall('cutOff'),
     'Cloud.Reconnect': befall('reconnect'),
     'Cloud.Put': async ({ Key, Text, Metadata: given }) => {

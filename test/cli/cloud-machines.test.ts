@@ -37,6 +37,24 @@ describe("holdfast cloud, commands for an instance's software", () => {
     expect(await look()).toBe(0);
   });
 
+  it('fills the disk, and frees it again', async () => {
+    const { site, id, given } = await aManager();
+    const notes = async () => (await site.ask(id, 'swarm-look', { Path: PATH }, 30)).stderr;
+    expect((await run(`cloud fill ${id}`, given)).out).toBe(`/ on ${id} is 95% full\n`);
+    expect([await notes(), site.models.serves(id)]).toEqual([
+      expect.stringContaining('disk nearly-full /'),
+      true,
+    ]);
+    await run(`cloud fill ${id} --percent 100%`, given);
+    expect([await notes(), site.models.serves(id)]).toEqual([expect.stringContaining('disk full /'), false]);
+    await run(`cloud fill ${id} --percent 90`, given);
+    expect([await notes(), site.models.serves(id)]).toEqual([expect.not.stringContaining('disk'), true]);
+    for (const bad of ['101', 'most', '9.5'])
+      expect((await run(`cloud fill ${id} --percent ${bad}`, given)).err).toContain(
+        `from 0 to 100, not "${bad}"`,
+      );
+  });
+
   it('refuses an instance that is unknown or not running', async () => {
     const { site, id, given } = await aManager();
     expect((await run('cloud kill i-nobody', given)).err).toContain('no instance "i-nobody"');

@@ -76,6 +76,7 @@ describe('the command tree', () => {
       'cloud interrupt',
       'cloud rebalance',
       'cloud kill',
+      'cloud fill',
       'cloud cut-off',
       'cloud reconnect',
       'cloud tag',

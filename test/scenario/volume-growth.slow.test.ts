@@ -164,6 +164,16 @@ describe('a growth that cannot happen', () => {
     },
   );
 
+  story(
+    'leaves the disk nearly full if the last step is small',
+    spec('vanilla', { VolumeSize: 100, MaxVolumeSize: 102 }, ALONE),
+    async (world) => {
+      world.software().fill(holder(world), 95);
+      await world.advance(4 * MINUTES);
+      expect(await status(world)).toContain('its volume has 102 GiB, and may not grow beyond 102 GiB');
+    },
+  );
+
   story('names the freeze, and offers the thaw', spec('vanilla', GROWING, ALONE), async (world) => {
     await world.api('Group.Freeze', { ID, Reason: 'test' });
     await fill(world, 20);

@@ -92,6 +92,29 @@ const shutDown: Command = {
   },
 };
 
+const fill: Command = {
+  name: 'fill',
+  summary: "fill the disk that holds an instance's data",
+  words: [{ ...INSTANCE, optional: true }],
+  flags: [
+    ...CHOOSING,
+    { flags: '--percent <n>', help: 'the use that df then shows; 100 stops the software (default: 95)' },
+  ],
+  examples: ['holdfast cloud fill --any journal', 'holdfast cloud fill i-0abc --percent 100'],
+  run: async (context, given) => {
+    localOnly(context);
+    const text = given.text('percent') ?? '95';
+    const Percent = Number(/^(\d{1,3})%?$/.exec(text)?.[1]);
+    if (!(Percent <= 100)) throw usage(`--percent must be a whole number from 0 to 100, not "${text}"`);
+    const ID = await chosen(context, given, false);
+    const { Mount } = await (await context.targetToChange()).cloud('Cloud.Fill', { ID, Percent });
+    return {
+      text: `${Mount} on ${ID} is ${Percent}% full`,
+      json: { id: ID, mount: Mount, percent: Percent },
+    };
+  },
+};
+
 export const ABOUT_INSTANCES: readonly Command[] = [
   instanceCommand(
     'terminate',
@@ -120,6 +143,7 @@ export const ABOUT_INSTANCES: readonly Command[] = [
     'Killed the software of',
     'kill the software on an instance; the instance keeps running',
   ),
+  fill,
   instanceCommand('cut-off', 'Cloud.CutOff', 'Cut off', 'disconnect an instance from the network'),
   instanceCommand('reconnect', 'Cloud.Reconnect', 'Reconnected', 'reconnect an instance to the network'),
 ];

@@ -61,6 +61,7 @@ export interface CloudApi {
   /** Cuts a running instance off the network. */
   /** The host's process id of a real node's init. */
   'Cloud.Node': { params: { ID: string }; result: { Pid: number } };
+  'Cloud.Fill': { params: { ID: string; Percent: number }; result: { Mount: string } };
   'Cloud.CutOff': { params: { ID: string }; result: unknown };
   'Cloud.Reconnect': { params: { ID: string }; result: unknown };
   'Cloud.Zones': { params: Record<string, never>; result: { Zones: readonly string[] } };

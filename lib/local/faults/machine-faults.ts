@@ -7,6 +7,8 @@ export interface MachineFaults {
   reconnect(id: string): void | Promise<void>;
   /** Ids of the instances that are cut off. */
   cutOffNow(): readonly string[];
+  /** Sets the use of the disk that holds the machine's data, and returns its mount point. Absent for real nodes. */
+  fill?(id: string, percent: number): string;
   /** The host's process id of a real node's init; `undefined` while the node is off. Absent for models. */
   pidOf?(id: string): number | undefined;
 }

@@ -9,7 +9,15 @@ import { agentFailed } from '../ssm/agent.js';
 import type { ManagedNode, Nodes } from '../ssm/commands.js';
 import { clusterModel, type InitRun } from './cluster.js';
 import { containerdModel } from './containerd.js';
-import { type BadDisk, type DiskState, dataDisk, diskNotes, stopsServer } from './disk-faults.js';
+import {
+  type BadDisk,
+  type DiskState,
+  dataDisk,
+  diskNotes,
+  filledDisk,
+  grownDisk,
+  stopsServer,
+} from './disk-faults.js';
 import { bootDisks } from './disks.js';
 import { etcdModel } from './etcd.js';
 import { galeraModel } from './galera.js';
@@ -57,6 +65,7 @@ export interface Models extends Nodes, MachineFaults {
   reboot(id: string, downMs: number): void;
   /** Sets the state of the disk that holds the machine's data. A volume stays full on a successor, until it is enlarged. */
   setDisk(id: string, state: DiskState, options?: { readonly grows?: boolean }): void;
+  fill(id: string, percent: number): string;
   /** No first boot can install its software meanwhile. Holdfast's installers try again, and a user's script fails. */
   setMirrorDown(isDown: boolean): void;
   /** The machine's boot script exits before it has started the software. User data runs once, so a reboot does not help. */
@@ -345,12 +354,18 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     kept.boots += 1;
     boot(sight, kept);
   };
+  const replaceFault = (kept: Kept, disk: BadDisk | undefined) => {
+    if (!stopsServer(disk)) repairDisk(kept);
+    if (disk !== undefined) badDisks[kept.volume ?? kept.id] = disk;
+    settle();
+  };
   /** A node grows its file systems each minute. Here that happens with each command. */
   const growDisk = (id: string) => {
     const [kept, disk] = [machines.get(id), badDiskOf(id)];
-    if (kept === undefined || disk?.sizeGib === undefined || (sizeOf(kept.volume) ?? 0) <= disk.sizeGib)
-      return;
-    if (disk.grows) repairDisk(kept);
+    if (kept === undefined || disk?.sizeGib === undefined) return;
+    const sizeGib = sizeOf(kept.volume) ?? 0;
+    if (sizeGib <= disk.sizeGib) return;
+    if (disk.grows) replaceFault(kept, grownDisk(disk, sizeGib));
     else disk.growthFailed = true;
   };
   const known = (id: string): Kept => {
@@ -438,6 +453,12 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       const owner = state === 'full' || state === 'nearly-full' ? (volume ?? id) : id;
       badDisks[owner] = { state, mount, sizeGib: sizeOf(owner), grows };
       settle();
+    },
+    fill: (id, percent) => {
+      const kept = known(id);
+      const { volume, mount } = dataDisk(ec2.instance(id)?.userData);
+      replaceFault(kept, filledDisk(mount, sizeOf(volume), percent));
+      return mount;
     },
     setMirrorDown: (isDown) => {
       isMirrorDown = isDown;
