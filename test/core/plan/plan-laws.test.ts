@@ -9,7 +9,13 @@ import { destroyed, NOON } from '../../support/planner/planner-samples.js';
 import { thoroughly } from '../../support/thorough.js';
 
 /** These groups have a stand-in beyond the maximum size during a rollout, a Spot exchange that a scale-in would not complete, or a duplicate pet as canary. */
-const RARE: [number][] = [[29_943], [30_928], [46_165], [14_963], [17_743], [42_698_003]];
+const RARE = [29_943, 30_928, 46_165, 14_963, 17_743, 42_698_003].map((seed): [number, boolean] => [
+  seed,
+  false,
+]);
+
+/** A history makes members less alike, so some groups have none. */
+const histories = fc.noShrink(fc.constantFrom(true, true, true, false));
 
 describe.each([
   ['any group', situatedOf, thoroughly(5_000, 300)],
@@ -18,7 +24,11 @@ describe.each([
 ])('for %s, planGroup never', (_, groupOf, numRuns) => {
   const never = (breaks: (of: ReturnType<typeof planned>) => string | undefined) =>
     fc.assert(
-      fc.property(seeds, (seed) => void expect(breaks(planned(groupOf(seed)))).toBeUndefined()),
+      fc.property(
+        seeds,
+        histories,
+        (seed, hasHistory) => void expect(breaks(planned(groupOf(seed, { hasHistory })))).toBeUndefined(),
+      ),
       { numRuns, seed: 52, examples: RARE },
     );
 

@@ -8,6 +8,7 @@ import type { InstanceRecord } from '../../../lib/core/member/instance.js';
 import { failureKey } from '../../../lib/core/revision/candidate.js';
 import { checkedKey } from '../../../lib/core/revision/checked-revision.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
+import { type HistoryOption, withHistory } from './arbitrary-history.js';
 import {
   absent,
   booting,
@@ -31,6 +32,7 @@ import {
   V2,
   ZONES,
 } from './planner-samples.js';
+import { choicesOf } from './seeded-choices.js';
 
 export interface Situated {
   readonly group: GroupRecord;
@@ -42,22 +44,8 @@ export interface Situated {
 const SLOTS = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
 const DAY = 24 * HOUR;
 
-/** Random choices that depend only on the seed. */
-export const choicesOf = (seed: number) => {
-  let state = seed;
-  const random = () => {
-    state = (state + 0x6d2b79f5) | 0;
-    const mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    const more = mixed ^ (mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61));
-    return ((more ^ (more >>> 14)) >>> 0) / 2 ** 32;
-  };
-  const oneIn = (n: number) => random() < 1 / n;
-  const pick = <T>(...values: readonly T[]): T => values[Math.floor(random() * values.length)] as T;
-  return { oneIn, pick };
-};
-
 /** A group is a function of its seed, which is cheaper than a tree of arbitraries and is all that a failure has to print. */
-export const situatedOf = (seed: number): Situated => {
+export const situatedOf = (seed: number, option: HistoryOption = {}): Situated => {
   const { oneIn, pick } = choicesOf(seed);
   const soon = () => NOON + pick(20 * SECOND, 3 * MINUTE, 25 * MINUTE, 5 * HOUR);
 
@@ -313,7 +301,7 @@ export const situatedOf = (seed: number): Situated => {
     ...(scales && { limits: now < scheduleAt ? { min: 1, max: 8, changesAt: scheduleAt } : { min, max: 8 } }),
     ...(now < launchTurn && { launchTurn }),
   });
-  return { group, revision, observedAt };
+  return withHistory({ group, revision, observedAt }, seed, option);
 };
 
 export const seeds = fc.noShrink(fc.integer({ min: 1, max: 2 ** 30 }));

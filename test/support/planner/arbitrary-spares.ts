@@ -1,15 +1,17 @@
 import { groupId } from '../../../lib/core/base/ids.js';
 import { withQuotaRefusal } from '../../../lib/core/group/quota-refusal.js';
 import { declaredSize } from '../../../lib/core/spec/group-spec.js';
-import { choicesOf, type Situated } from './arbitrary-features.js';
+import type { Situated } from './arbitrary-features.js';
+import { type HistoryOption, withHistory } from './arbitrary-history.js';
 import { crowdedOf } from './arbitrary-stand-ins.js';
 import { booting, type Change, healthy, MINUTE, NOON, unhealthy, unknown, ZONES } from './planner-samples.js';
+import { choicesOf } from './seeded-choices.js';
 
 /** Groups with stand-ins on record in any zone and state, beside recovered members, empty places and a full quota. */
-export const withSparesOf = (seed: number): Situated => {
-  const { group, revision, observedAt } = crowdedOf(seed);
+export const withSparesOf = (seed: number, option: HistoryOption = {}): Situated => {
+  const { group, revision, observedAt } = crowdedOf(seed, { hasHistory: false });
   // Not covered: a plan that ends a failure beside the canary can launch one steady instance, which the next phase replaces at once.
-  if (group.rollout?.phase === 'canary') return withSparesOf(seed + 1);
+  if (group.rollout?.phase === 'canary') return withSparesOf(seed + 1, option);
   const { oneIn, pick } = choicesOf(seed + 1);
   const before = observedAt(NOON);
   const hasStandIn = { cause: 'failed', size: declaredSize(revision.spec.allocation) } as const;
@@ -34,5 +36,5 @@ export const withSparesOf = (seed: number): Situated => {
     members: [...placed, ...spares],
     ...(oneIn(4) && { quotaRefusals: withQuotaRefusal([], groupId('db'), { market: 'on-demand' }, NOON) }),
   };
-  return { group, revision, observedAt: () => observed };
+  return withHistory({ group, revision, observedAt: () => observed }, seed, option);
 };

@@ -2,7 +2,8 @@
 
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
 import type { InstanceRecord } from '../../../lib/core/member/instance.js';
-import { choicesOf, type Situated } from './arbitrary-features.js';
+import type { Situated } from './arbitrary-features.js';
+import { type HistoryOption, withHistory } from './arbitrary-history.js';
 import {
   type Change,
   count,
@@ -22,8 +23,9 @@ import {
   V2,
   ZONES,
 } from './planner-samples.js';
+import { choicesOf } from './seeded-choices.js';
 
-export const crowdedOf = (seed: number): Situated => {
+export const crowdedOf = (seed: number, option: HistoryOption = {}): Situated => {
   const { oneIn, pick } = choicesOf(seed);
   const size = pick(4, 5, 6);
   const update = pick('none', 'none', 'rolling', 'rolling', 'opportunistic');
@@ -90,5 +92,5 @@ export const crowdedOf = (seed: number): Situated => {
     foreign: [],
     ...(update === 'rolling' && { steady: { ...plain, spec: { ...plain.spec, configHash: V1 } } }),
   };
-  return { group, revision, observedAt: () => observed };
+  return withHistory({ group, revision, observedAt: () => observed }, seed, option);
 };

@@ -5,6 +5,7 @@ import { planGroup } from '../../../lib/core/plan/plan-group.js';
 import type { Plan } from '../../../lib/core/plan.js';
 import type { Standstill } from '../../simulation/laws/plan-laws.js';
 import type { Situated } from './arbitrary-features.js';
+import { LAUNCHED_WITH } from './arbitrary-history.js';
 import { marked } from './planner-orders.js';
 import { booting, destroyed, NOON, V1 } from './planner-samples.js';
 
@@ -48,6 +49,7 @@ export const carriedOut = ({ plan, stored }: ReturnType<typeof planned>, round: 
     .flatMap((action) => (action.kind === 'launch' && !action.warm ? Array(action.count).fill(action) : []))
     .map(({ steady, slot, zone, subnet, market, standIn }, index) =>
       booting(`i-new-${round}-${index}`, MOST_ROUNDS - round, {
+        ...LAUNCHED_WITH,
         configHash: steady ? V1 : revision.spec.configHash,
         logicalId: slot,
         zone,

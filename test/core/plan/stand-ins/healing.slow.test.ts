@@ -2,7 +2,6 @@
 
 import { describe, expect, it } from 'vitest';
 import { instanceId } from '../../../../lib/core/base/ids.js';
-import { choicesOf } from '../../../support/planner/arbitrary-features.js';
 import type { Machine } from '../../../support/planner/planner-machines.js';
 import {
   count,
@@ -14,6 +13,7 @@ import {
   ZONES,
 } from '../../../support/planner/planner-samples.js';
 import { plannerWorld } from '../../../support/planner/planner-world.js';
+import { choicesOf } from '../../../support/planner/seeded-choices.js';
 
 type Fault = (machine: Machine & { readonly age: number; readonly index: number }) => boolean;
 
