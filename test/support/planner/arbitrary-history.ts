@@ -159,7 +159,8 @@ const drawMove: Draw = ({ member, index, revision, recently, oneIn }) =>
   index > 0 &&
   oneIn(8) && {
     moveRefused: { at: recently(), why: 'its drain failed' },
-    ...(member.standIn !== undefined && { movedTo: instanceId('i-0') }),
+    // The member of a move is older than the instance that has taken its place.
+    ...(member.standIn && { standIn: 'usual', movedTo: instanceId('i-0'), launchedAt: NOON - 72 * HOUR }),
   };
 
 const drawServiceHook: Draw = ({ member, revision, recently, oneIn, pick }) => {
