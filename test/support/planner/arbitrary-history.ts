@@ -84,7 +84,9 @@ const drawRolloutChecks: Draw = ({ member, recently, oneIn, pick }) => {
   };
 };
 
+/** A pass does not check a member that its rollout checks. */
 const drawUnknownHealth: Draw = ({ member, pick }) =>
+  member.proving === undefined &&
   isRunning(member) &&
   member.health === 'unknown' &&
   !member.unanswered &&
