@@ -1,4 +1,4 @@
-# A real etcd of three, in containers on this machine. See docs/reference/local-providers.md#docker.
+# A real etcd of three, in containers on this machine. See docs/reference/instance-plugins.md#docker.
 groups:
   kv:
     Properties:

@@ -12,7 +12,7 @@ groups:
         Properties:
           RunInstancesInput:
             ImageId: ami-0abc
-            # Its role may set the tag below: see docs/reference/capacity.md#ephemeral-instances.
+            # Its role may set the tag below: see docs/tasks/capacity.md#ephemeral-instances.
             IamInstanceProfile: { Name: runner }
           InstanceTypes: [t3.medium, t3.large]
           Subnets: [subnet-1, subnet-2, subnet-3]

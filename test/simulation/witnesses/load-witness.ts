@@ -3,7 +3,7 @@ import { allowanceInForce, limitsAbout, perInstance, within } from './budget.js'
 import { type Described, NOTICED_MS } from './described.js';
 import { checkSignals, followsSignals, signalOf } from './signal-witness.js';
 
-/** A small saving, or one of a load that swings, has to last so many times `ScaleIn.After` (docs/reference/scaling.md). */
+/** A small saving, or one of a load that swings, has to last so many times `ScaleIn.After` (docs/tasks/scaling.md). */
 const SMALL_SAVING = 96;
 /** A sweep, and clocks that differ. */
 const SLACK_MS = 70_000;

@@ -39,7 +39,7 @@ export const followsSignals = (properties: Json): boolean => {
   return Short === undefined && (isOtherSource || (Rules ?? Fallback ?? Every) !== undefined);
 };
 
-/** For how long a past load still shows in a reading of this source (docs/reference/scaling.md). */
+/** For how long a past load still shows in a reading of this source (docs/tasks/scaling.md). */
 const memoryOf = ({ Queue, CPU }: Source): number => {
   if (Queue !== undefined) return 0;
   return (CPU === undefined ? 9 : 17) * MINUTE_MS;
@@ -104,7 +104,7 @@ export const witnessResizes = ({ signals, trouble, now, check, skip }: Parts): (
       before.scaled?.alarms === undefined ||
       now() - raisedAt >= msOf(adds?.Cooldown) - SKEW_MS ||
       !trouble.isCalm;
-    // The size that an alarm has added still holds when a schedule's lower `Max` ends (docs/reference/scaling.md#alarms).
+    // The size that an alarm has added still holds when a schedule's lower `Max` ends (docs/tasks/scaling.md#by-alarms).
     const wasRaised = adds !== undefined && signals.alarm(adds.Alarm).between(0, now()).includes('ALARM');
     const returns = wasRaised && track !== undefined && wasCapped && is <= largest;
     check(
