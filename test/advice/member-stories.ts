@@ -1,3 +1,4 @@
+import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
 import type { MemberCause } from '../../lib/core/problem/cause.js';
 import { ageRefusedMoves } from '../support/scenario/scenario-moves.js';
 import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
@@ -273,9 +274,26 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
     shows: 'target group public refuses the deregistration',
     steps: ['account target-group'],
   },
-  'instance-hanging': [pets(ID, ['10.0.1.20']), web].map(
-    (group): Ec2Story => ({
-      group,
+  'instance-hanging': [
+    {
+      group: pets(ID, ['10.0.1.20']),
+      begin: (world, [member]) => {
+        fault(world, { kind: 'stuck-shutdown', ms: 240 * 60_000, times: 1 });
+        world.others.terminate(member);
+        const command = new TerminateInstancesCommand({
+          InstanceIds: [member],
+          Force: true,
+          SkipOsShutdown: true,
+        });
+        const instance = () => world.cloud.clients('user').ec2.send(command);
+        return { account: { instance }, mayLoseData: () => true };
+      },
+      shows: /10.0.1.20 gets no new instance until.* --force --skip-os-shutdown/,
+      event: 'instance.hanging',
+      steps: ['account instance'],
+    },
+    {
+      group: web,
       begin: (world, [member]) => {
         fault(world, { kind: 'slow-shutdown', ms: 17 * 60_000, times: 1 });
         world.others.terminate(member);
@@ -284,8 +302,8 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
       shows: /instance hanging \(\w+\) since .* EC2 is still shutting down i-/,
       event: 'instance.hanging',
       steps: ['wait'],
-    }),
-  ),
+    },
+  ],
   'check-never-passed': {
     begin: async (world) => {
       const id = world.others.launchForeign({

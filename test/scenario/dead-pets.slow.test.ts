@@ -1,104 +1,291 @@
 import { describe, expect } from 'vitest';
-import { accessDenied } from '../../lib/local/service-errors.js';
+import type { Json } from '../../lib/core/base/json.js';
+import { refusal } from '../../lib/local/ec2/errors.js';
+import { models } from '../../lib/local/models/index.js';
+import { AWS_TIMINGS, DEAD_MACHINE } from '../support/aws-timings.js';
+import { COMMANDS } from '../support/cluster-commands.js';
+import { POSTGRES_KEYS } from '../support/postgres-group.js';
 import { scenario } from '../support/scenario/scenario.js';
-import { PETS, startPets } from '../support/scenario/scenario-pets.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
-const OPTIONS = { alone: true };
-const Repair = { UnhealthyTimeout: '2m' };
+type Keys = Readonly<Record<string, Json>>;
 
-/** The seconds between the last events of these names, once the second has happened. */
-const secondsBetween = async (world: World, first: string, second: string): Promise<number> => {
-  const timeOf = async (name: string) =>
-    (await world.events(PETS)).findLast(({ event }) => event === name)?.time;
-  await world.until(second, async () => (await timeOf(second)) !== undefined, 1_200);
-  return (Number(await timeOf(second)) - Number(await timeOf(first))) / 1000;
+interface Shape {
+  readonly plugin?: string;
+  readonly flavor?: Keys;
+  readonly run?: Keys;
+  readonly timeout?: string;
+  readonly isBalanced?: boolean;
+  readonly isCattle?: boolean;
+  /** The time that a living machine needs to save its data. */
+  readonly shutdownSeconds?: number;
+}
+
+const ID = 'db';
+const CHECK = { HealthCheck: { HTTP: { Port: 80 } } };
+const STOP = { flavor: { ...CHECK, StopCommand: { Command: 'stop' } } };
+const ETCD = { plugin: 'etcd', flavor: { DataDir: '/data/etcd' } };
+const STUCK = { kind: 'stuck-shutdown', ms: 2_220_000 } as const;
+
+const startGroup = async (world: World, { plugin, flavor = CHECK, timeout = '2m', ...shape }: Shape) => {
+  const { elb, ec2 } = world.cloud;
+  const nodes = models(world.cloud, { faults: world.faults, timing: { installMs: AWS_TIMINGS.installMs } });
+  world.cloud.ssm.useNodes(nodes);
+  const arn = elb.createTargetGroup({ name: ID, deregistrationDelaySeconds: 10 });
+  const failingTargets = new Set<string>();
+  const ids = () => world.members(ID).map(({ id }) => id);
+  const serving = () => {
+    const passes = (id: string) => nodes.serves(id) && !failingTargets.has(id);
+    if (!shape.isBalanced) return ids().filter(passes).length;
+    for (const { id } of elb.targets(arn)) elb.setTarget(arn, id, passes(id) ? undefined : 'HTTP 503');
+    return elb.targets(arn).filter(({ state }) => state === 'healthy').length;
+  };
+  world.before(({ operation }) => void (operation === 'DescribeTargetHealth' && serving()));
+  const size = plugin === undefined ? 1 : 3;
+  const commit = (run: Keys = {}, addresses: readonly string[] = PET_ADDRESSES.slice(0, size)) => {
+    const more = {
+      plugin: plugin ?? 'vanilla',
+      flavor,
+      run: { ...shape.run, ...run },
+      instance: {
+        ...(!shape.isCattle && { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } }),
+        ...(shape.isBalanced && { TargetGroupARNs: [arn] }),
+      },
+      properties: { Repair: { UnhealthyTimeout: timeout } },
+    };
+    return world.commit(shape.isCattle ? cattle(ID, 1, more) : pets(ID, addresses, more), { Confirm: true });
+  };
+  await commit();
+  await world.settle(ID, 1_800);
+  await world.advance(660);
+  await world.advance(65 - (world.now() % 60_000) / 1000);
+  const id = nodes.replication.sets().at(-1)?.leader ?? ids()[0] ?? '';
+  const failedAt = world.now();
+  const reaches = (state: string) => world.until(state, () => ec2.instance(id)?.state === state, 3_600);
+  return {
+    world,
+    nodes,
+    id,
+    failingTargets,
+    commit,
+    reaches,
+    /** The seconds from the failure until all members serve. */
+    outage: async () => {
+      await reaches('terminated');
+      await world.until('full service', () => serving() === size, 900);
+      return (world.now() - failedAt) / 1000;
+    },
+    /** The forced calls, including those that EC2 has refused. */
+    forcedCalls: () =>
+      world.seen.flatMap(({ operation, input }) => {
+        const { Force, SkipOsShutdown } = Object(input);
+        return operation === 'TerminateInstances' && Force ? (SkipOsShutdown ? 'power-off' : 'force') : [];
+      }),
+    forcedEvents: async () => (await world.events(ID)).filter(({ event }) => event === 'instance.forced'),
+  };
 };
+type Group = Awaited<ReturnType<typeof startGroup>>;
 
-const drainSeconds = (world: World) => secondsBetween(world, 'instance.deregistered', 'instance.destroyed');
-
-describe('the repair of a pet', () => {
-  scenario(
-    'begins when UnhealthyTimeout ends',
-    async (world) => {
-      const { nodes, ids } = await startPets(world, { properties: { Repair } });
-      nodes.kill(ids()[0] ?? '');
-      const seconds = await secondsBetween(world, 'instance.unhealthy', 'instance.destroyed');
-      expect(seconds).toBeGreaterThanOrEqual(120);
-      expect(seconds).toBeLessThanOrEqual(125);
+const story = (title: string, shape: Shape, play: (group: Group) => Promise<void>) =>
+  scenario(title, async (world) => play(await startGroup(world, shape)), {
+    alone: true,
+    cloud: {
+      pages: 'real',
+      timing: {
+        ...DEAD_MACHINE,
+        checksMs: AWS_TIMINGS.checksMs,
+        shuttingDownMs: (shape.shutdownSeconds ?? 30) * 1000,
+      },
     },
-    OPTIONS,
-  );
+  });
 
-  scenario(
-    'does not wait for the connections of an unhealthy target',
-    async (world) => {
-      const { nodes, ids, serving } = await startPets(world, { balanced: true, properties: { Repair } });
-      nodes.kill(ids()[0] ?? '');
-      expect(await drainSeconds(world)).toBeLessThan(5);
-      await world.until('its service', () => serving().length === 1, 130);
-    },
-    OPTIONS,
-  );
+describe('a dead pet loses its power after a minute of shutdown', () => {
+  const CASES: readonly (readonly [string, Shape, 'instance' | 'system', number])[] = [
+    ['a failed host', {}, 'system', 580],
+    ['a hung kernel', {}, 'instance', 580],
+    ['a failed host without a HealthCheck', { flavor: {} }, 'system', 700],
+    ['a failed host behind a load balancer', { isBalanced: true }, 'system', 370],
+    ['a failed host with a StopCommand', { ...STOP, timeout: '5m' }, 'system', 760],
+    ['the host of an etcd member', ETCD, 'system', 410],
+    [
+      "the host of PostgreSQL's primary",
+      { plugin: 'postgres', flavor: POSTGRES_KEYS, timeout: '5m' },
+      'system',
+      590,
+    ],
+  ];
+  for (const [title, shape, check, seconds] of CASES)
+    story(`repairs ${title} within ${seconds} s`, shape, async ({ world, id, ...group }) => {
+      world.others.crash(id, check);
+      expect(await group.outage()).toBeLessThanOrEqual(seconds);
+      const { endedAt = 0, poweredOffAt = 0 } = world.books.get(id) ?? {};
+      expect(poweredOffAt - endedAt).toBeGreaterThanOrEqual(60_000);
+      expect(group.forcedCalls()).toEqual(['power-off']);
+      expect(await group.forcedEvents()).toMatchObject([
+        { instance: id, reason: expect.stringContaining('its power is cut') },
+      ]);
+    });
 
-  scenario(
-    'waits for the BeforeEnd hook of an unhealthy target, and no longer',
-    async (world) => {
-      const properties = { Repair, Hooks: { BeforeEnd: { Timeout: '1m' } } };
-      const { nodes, ids } = await startPets(world, { balanced: true, properties });
-      nodes.kill(ids()[0] ?? '');
-      const seconds = await drainSeconds(world);
-      expect(seconds).toBeGreaterThanOrEqual(60);
-      expect(seconds).toBeLessThan(90);
-    },
-    OPTIONS,
-  );
+  story('repairs a host whose shutdown is stuck just as fast', {}, async ({ world, id, outage }) => {
+    world.faults.add(STUCK);
+    world.others.crash(id, 'system');
+    expect(await outage()).toBeLessThanOrEqual(580);
+  });
 
-  scenario(
-    'drains a healthy target that a user has reported',
-    async (world) => {
-      const { ids } = await startPets(world, { balanced: true, properties: { Repair } });
-      await world.api('Group.SetInstanceHealth', {
-        ID: PETS,
-        Instance: ids()[0] ?? '',
-        HealthStatus: 'Unhealthy',
-        Reason: 'slow',
-      });
-      expect(await drainSeconds(world)).toBeGreaterThanOrEqual(300);
-    },
-    OPTIONS,
-  );
+  story('sends one call, although EC2 ignores it', {}, async ({ world, id, outage, forcedCalls }) => {
+    world.faults.add({ kind: 'slow-shutdown', ms: 480_000 });
+    world.others.crash(id, 'system');
+    await outage();
+    expect(forcedCalls()).toEqual(['power-off']);
+  });
 
-  scenario(
-    'drains a target whose health cannot be read',
-    async (world) => {
-      const { nodes, ids } = await startPets(world, { balanced: true, properties: { Repair } });
-      const allow = world.before(({ operation }) => {
-        if (operation === 'DescribeTargetHealth') throw accessDenied('Elastic Load Balancing v2', 'denied');
-      });
-      nodes.kill(ids()[0] ?? '');
-      expect(await drainSeconds(world)).toBeGreaterThanOrEqual(295);
-      allow();
+  story('forces a Xen type, which refuses the skip', { run: { InstanceType: 't2.small' } }, async (group) => {
+    group.world.faults.add(STUCK);
+    group.world.others.crash(group.id, 'system');
+    expect(await group.outage()).toBeLessThan(840);
+    expect(group.forcedCalls()).toEqual(['power-off', 'force']);
+    expect(await group.forcedEvents()).toMatchObject([{ reason: expect.stringContaining('is forced') }]);
+  });
+
+  story('does not repeat denied calls', {}, async ({ world, id, ...group }) => {
+    let calls = 0;
+    world.before(({ operation, input }) => {
+      if (operation !== 'TerminateInstances' || !Object(input).Force) return;
+      calls += 1;
+      throw refusal('UnauthorizedOperation', 'You are not authorized to perform this operation.', 403);
+    });
+    world.others.crash(id, 'system');
+    expect(await group.outage()).toBeLessThan(760);
+    expect(calls).toBe(2);
+    expect(await group.forcedEvents()).toEqual([]);
+  });
+
+  story('repeats a throttled call', {}, async ({ world, id, reaches, outage }) => {
+    world.others.crash(id, 'system');
+    await reaches('shutting-down');
+    world.faults.add({ kind: 'throttle', service: 'EC2', operation: 'TerminateInstances', forMs: 100_000 });
+    expect(await outage()).toBeLessThan(640);
+  });
+
+  story('waits for the thaw', {}, async ({ world, id, reaches, outage, forcedCalls }) => {
+    world.faults.add(STUCK);
+    world.others.crash(id, 'system');
+    await reaches('shutting-down');
+    await world.api('Group.Freeze', { ID, Reason: 'audit' });
+    await world.advance(400);
+    expect(forcedCalls()).toEqual([]);
+    await world.api('Group.Thaw', { ID });
+    expect(await outage()).toBeLessThan(950);
+  });
+
+  // The manual names this price.
+  story(
+    'also cuts a living pet that is silent and fails its target',
+    { isBalanced: true, shutdownSeconds: 180 },
+    async (group) => {
+      group.nodes.cutOff(group.id);
+      await group.outage();
+      expect(group.forcedCalls()).toEqual(['power-off']);
     },
-    OPTIONS,
   );
 });
 
-describe('a failed pet that a user names', () => {
-  for (const [title, names, isDrained] of [
-    ['keeps its drain if no target is healthy, because the load balancer fails open', ['a'], true],
-    ['is not drained while another target is healthy', ['a', 'b', 'c'], false],
-  ] as const)
-    scenario(
-      title,
-      async (world) => {
-        const { nodes, ids, holdfast } = await startPets(world, { balanced: true, names });
-        const [failed = ''] = ids();
-        nodes.kill(failed);
-        await world.advance(180);
-        await holdfast(`group destroy-instance ${PETS} ${failed} --yes`);
-        expect((await drainSeconds(world)) >= 300).toBe(isDrained);
+describe('a pet that needs three minutes to save its data keeps its power', () => {
+  const kill = ({ nodes, id }: Group) => nodes.kill(id);
+  const cutOff = ({ nodes, id }: Group) => nodes.cutOff(id);
+  const CASES: readonly (readonly [string, Shape, (group: Group) => unknown])[] = [
+    ['if its software has died', {}, kill],
+    ['if only its target fails', { isBalanced: true }, (it) => it.failingTargets.add(it.id)],
+    ['if it answers on a degraded host', {}, (it) => it.world.others.impair(it.id, 'system')],
+    ['as a member with Stop', { plugin: 'cluster', flavor: { ...COMMANDS, Stop: 'stop' } }, kill],
+    ['if it is silent and has a StopCommand', { ...STOP, isBalanced: true }, cutOff],
+    ['if it is cut off and has no HealthCheck', { flavor: {}, isBalanced: true }, cutOff],
+    [
+      'if its checks are denied',
+      { isBalanced: true },
+      (it) => {
+        it.world.faults.add({ kind: 'deny', service: 'SSM', operation: 'SendCommand', forMs: 400_000 });
+        it.failingTargets.add(it.id);
       },
-      OPTIONS,
-    );
+    ],
+    [
+      'if its agent answers with an error',
+      {},
+      (it) => it.world.faults.add({ kind: 'root-disk-full', instance: it.id }),
+    ],
+    [
+      'if it answers again before its termination',
+      { isBalanced: true, timeout: '5m' },
+      async (it) => {
+        it.failingTargets.add(it.id);
+        cutOff(it);
+        await it.world.advance(200);
+        it.nodes.reconnect(it.id);
+      },
+    ],
+    [
+      'if it is silent and a user reports it',
+      {},
+      async (it) => {
+        cutOff(it);
+        await it.world.api('Group.SetInstanceHealth', {
+          ID,
+          Instance: it.id,
+          HealthStatus: 'Unhealthy',
+          Reason: 'no agent',
+        });
+      },
+    ],
+    [
+      'if it is silent and a rollout replaces it',
+      {},
+      async (it) => {
+        cutOff(it);
+        await it.commit({ ImageId: 'ami-0def' });
+      },
+    ],
+  ];
+  for (const [title, shape, fail] of CASES)
+    story(title, { ...shape, shutdownSeconds: 180 }, async (group) => {
+      await fail(group);
+      await group.outage();
+      expect(group.forcedCalls()).toEqual([]);
+    });
+});
+
+describe('another stuck shutdown', () => {
+  const CASES: readonly (readonly [string, Shape, (group: Group) => unknown])[] = [
+    ['a pet that answers', {}, (it) => it.nodes.kill(it.id)],
+    ['a hung kernel with a StopCommand', STOP, (it) => it.world.others.crash(it.id)],
+  ];
+  for (const [title, shape, fail] of CASES)
+    story(`is forced after five minutes for ${title}`, shape, async ({ world, ...group }) => {
+      world.faults.add(STUCK);
+      await fail({ world, ...group });
+      await group.reaches('shutting-down');
+      await world.advance(290);
+      expect(group.forcedCalls()).toEqual([]);
+      await world.advance(20);
+      expect(group.forcedCalls()).toEqual(['force']);
+      expect(await group.outage()).toBeLessThan(1_500);
+    });
+
+  const OTHERS: readonly (readonly [string, Shape, (group: Group) => unknown])[] = [
+    ['cattle', { isCattle: true }, () => {}],
+    ["a user's termination", {}, (it) => it.world.others.terminate(it.id)],
+    ['a destroyed group', {}, (it) => it.world.api('Group.Destroy', { ID })],
+    ['a logical ID that was removed', {}, (it) => it.commit({}, PET_ADDRESSES.slice(1, 2))],
+  ];
+  for (const [title, shape, end] of OTHERS)
+    story(`is left alone for ${title}`, shape, async (group) => {
+      const { world, id } = group;
+      world.faults.add({ ...STUCK, ms: 420_000 });
+      world.others.crash(id, 'system');
+      await world.advance(330);
+      await end(group);
+      await group.reaches('terminated');
+      await world.advance(300);
+      expect(group.forcedCalls()).toEqual([]);
+    });
 });

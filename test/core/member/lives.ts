@@ -117,6 +117,8 @@ export const play = ({ warm, steps }: Life, words = 'checked'): readonly Moment[
     if (kind === 'event') apply({ kind: 'ec2-event', event: { state: earlier.truth.state, at: earlier.at } });
     if (kind === 'order' && mayEnd) apply({ kind: 'termination-ordered' });
     if (kind === 'order' && mayEnd) apply({ kind: 'termination-judged', churnReason: 'surplus' });
+    if (kind === 'read' && record.destroyedByUs && record.state === 'shutting-down')
+      apply({ kind: 'termination-forced' });
     if (!isMember) continue;
     if (kind === 'report')
       apply(record.reported ? { kind: 'report-withdrawn' } : { kind: 'reported', at: now });

@@ -104,9 +104,11 @@ export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): read
     case 'slow-boot':
       return [{ kind, ms: luck.from(10, 200) * 1000, times }];
     case 'slow-shutdown':
-      return [{ kind, ms: luck.from(30, 400) * 1000, times }];
-    case 'stuck-shutdown':
-      return [{ kind, ms: luck.from(300, 900) * 1000, times }];
+    case 'stuck-shutdown': {
+      // `Force` ends half of them.
+      const seconds = luck.from(30, 400);
+      return [{ kind: seconds % 2 === 0 ? 'stuck-shutdown' : kind, ms: seconds * 1000, times }];
+    }
     case 'slow-address-release':
       return [{ kind, ms: luck.from(5, 90) * 1000, times }];
     case 'slow-volume-release':

@@ -30,6 +30,7 @@ import { witnessLaunches } from '../witnesses/launch-witness.js';
 import { witnessNodeCommands } from '../witnesses/node-witness.js';
 import { witnessOrders } from '../witnesses/order-witness.js';
 import { witnessOutcomes } from '../witnesses/outcome-witness.js';
+import { witnessPower } from '../witnesses/power-witness.js';
 import { ServiceWitness } from '../witnesses/service-witness.js';
 import { witnessForecasts } from '../witnesses/short-witness.js';
 import { witnessSizes } from '../witnesses/size-witness.js';
@@ -136,6 +137,7 @@ export const startSimulatedWorld = async (
       disks.call(call);
       kept.call(call);
       commands(call);
+      power(call);
       return 'allow';
     },
     onError: ({ where, error }) => noteError(where, error),
@@ -245,6 +247,7 @@ export const startSimulatedWorld = async (
   const planes = { one: await deploy('one'), two: await deploy('two') };
   const witness = witnessCalls({ cloud, planes, truth, lagMs: story.lagMs, ...checks });
   const traffic = witnessTraffic({ cloud, planes, story, ...checks });
+  const power = witnessPower({ cloud, models: machines, trouble, ...checks });
   const commands = witnessNodeCommands({
     models: machines,
     planes,

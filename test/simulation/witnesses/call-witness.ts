@@ -1,4 +1,4 @@
-import type { RunInstancesCommandInput } from '@aws-sdk/client-ec2';
+import type { RunInstancesCommandInput, TerminateInstancesRequest } from '@aws-sdk/client-ec2';
 import type { AuthorisedCall } from '../../../lib/local/authorise.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { BY_HAND } from '../generators/request-of.js';
@@ -29,6 +29,8 @@ export const witnessCalls = (parts: Parts) => {
         return (kind === 'start') === (order.kind === 'start') && kind !== 'launch' && order.instance === id;
       }),
     );
+  const wasOrdered = ({ table }: Plane, id: string): boolean =>
+    [...table.instances.values()].some((records) => records.get(id)?.value.destroyedByUs);
   const checks: Readonly<Record<string, (plane: Plane, input: never) => void>> = {
     RunInstances: (plane, { ClientToken, DryRun, TagSpecifications }: RunInstancesCommandInput) => {
       const isByHand = TagSpecifications?.some(({ Tags }) => Tags?.some(({ Key }) => Key === BY_HAND));
@@ -39,7 +41,7 @@ export const witnessCalls = (parts: Parts) => {
           () => `${plane.stack} launches with token ${ClientToken}, which no open order has`,
         );
     },
-    TerminateInstances: (plane, { InstanceIds = [] }: { InstanceIds?: readonly string[] }) => {
+    TerminateInstances: (plane, { InstanceIds = [], Force }: TerminateInstancesRequest) => {
       for (const id of InstanceIds) {
         const tags = cloud.ec2.instance(id)?.tags;
         // The tags of a terminated instance fade, and an adopted one had no owner's tag at its launch.
@@ -49,9 +51,12 @@ export const witnessCalls = (parts: Parts) => {
           check('stranger', isOwned(plane, id) || hasFaded, () => `${plane.stack} terminates ${id}`);
         if (cloud.ec2.books.get(id)?.foreign)
           check('stranger', adopted.has(id), () => `${plane.stack} terminates ${id}, which it never adopted`);
+        // A forced call follows an order that is closed. The rule `power` judges it.
+        const isRepeated =
+          Force === true && wasOrdered(plane, id) && !LIVE.has(cloud.ec2.books.get(id)?.state ?? '');
         check(
           'ledger',
-          ordered(plane, 'end', id) || truth.endedByHand.has(id),
+          isRepeated || ordered(plane, 'end', id) || truth.endedByHand.has(id),
           () => `${plane.stack} terminates ${id}, which no open order does`,
         );
       }

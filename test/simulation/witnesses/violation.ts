@@ -61,6 +61,7 @@ export const RULES = {
   listed: 'no member leaves the list of its cluster while its disk comes back with another instance',
   late: 'no command changes a node long after it was sent',
   format: 'no disk is formatted again once a healthy member has had it',
+  power: "only a pet's overdue termination is forced, and no machine that answers loses its power",
   brake:
     'unlisted instances, repeated recommendations, reclaimed boots and mass failures slow down replacements',
   blame: 'a wait that Holdfast imposes is no failure of a rollout',

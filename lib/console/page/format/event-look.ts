@@ -22,6 +22,7 @@ const LOOKS: Readonly<Record<string, EventLook>> = {
   'leader-changed': look('doubt', 'turn'),
   throttled: look('doubt', 'alert'),
   hanging: look('doubt', 'alert'),
+  forced: look('doubt', 'alert'),
   'load-unknown': look('doubt', 'alert'),
   'cannot-replace': look('doubt', 'alert'),
   'at-maximum': look('doubt', 'alert'),

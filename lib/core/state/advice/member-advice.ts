@@ -238,19 +238,24 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     events(it),
   ],
   // EC2 User Guide, "Delayed instance termination" (EC2 forces it after several hours) and "Methods for terminating an instance".
-  'instance-hanging': (it) => [
-    wait(`Holdfast continues when ${it.plugin ?? 'EC2'} has finished`),
-    describe(it),
-    risking(
+  // `resource`: the logical ID that has no instance meanwhile.
+  'instance-hanging': (it) => {
+    const patience = wait(`Holdfast continues when ${it.plugin ?? 'EC2'} has finished`);
+    const skips = it.resource !== undefined && it.plugin === undefined;
+    const force = risking(
       change(
         'instance',
-        `force the termination of ${it.instance}`,
-        ec2(it, `terminate-instances --instance-ids ${it.instance} --force`),
+        `force the termination of ${it.instance}${skips ? '; a Xen type needs the command without its last option' : ''}`,
+        ec2(
+          it,
+          `terminate-instances --instance-ids ${it.instance} --force${skips ? ' --skip-os-shutdown' : ''}`,
+        ),
       ),
       'its shutdown makes no progress',
       'the writes that it has not flushed',
-    ),
-  ],
+    );
+    return it.resource === undefined ? [patience, describe(it), force] : [force, patience];
+  },
   'instance-stopped': (it) => [
     change(
       'instance',

@@ -1,0 +1,61 @@
+/** Which shutdowns Holdfast ends, so that a pet's successor gets its address and volumes (docs/internals/protocol/members.md#forced-terminations). */
+
+import type { Instant } from '../base/ids.js';
+import type { Revision } from '../spec/group-spec.js';
+import type { InstanceRecord } from './instance.js';
+import { hangsInShutdown } from './standing.js';
+
+/** `force` ends a shutdown that hangs. `power-off` also skips the shutdown of the operating system, which Xen types refuse. */
+export type Haste = 'force' | 'power-off';
+
+/** A living machine usually shuts down in seconds. EC2 waits about four minutes for a dead one. */
+const POWER_OFF_AFTER_MS = 60_000;
+
+type Declared = Pick<Revision, 'spec' | 'quorum'>;
+
+/** The instance is shutting down, and its logical ID gets no new instance until then. */
+export const blocksSuccessor = (
+  { state, goneAt, logicalId }: InstanceRecord,
+  { spec: { allocation } }: Pick<Revision, 'spec'>,
+): boolean =>
+  state === 'shutting-down' &&
+  goneAt === undefined &&
+  allocation.kind === 'logicalIds' &&
+  allocation.logicalIds.some((it) => it === logicalId);
+
+/** Holdfast has terminated this EC2 instance while it was unhealthy. A user terminates a retained one, which is in standby. */
+const isTerminatedAsFailed = ({
+  destroyedByUs,
+  standby,
+  health,
+  excused,
+  provider,
+}: InstanceRecord): boolean =>
+  destroyedByUs && !standby && health === 'unhealthy' && !excused && provider === undefined;
+
+/**
+ * Silence is weak evidence for a member that has never been healthy, or that only a user's report calls unhealthy: its agent may be at
+ * fault. A stop command shows that the pet needs a clean shutdown, unless its peers have the data.
+ */
+const mayLosePower = (
+  { lifeless, everHealthy, reported }: InstanceRecord,
+  { quorum }: Declared,
+  hasStopCommand: () => boolean,
+): boolean =>
+  lifeless !== undefined &&
+  everHealthy &&
+  reported === undefined &&
+  (lifeless === 'host' || quorum !== undefined || !hasStopCommand());
+
+/** How to end the member's shutdown now; `undefined` if it is left alone. A pet that is shutting down is polled, so this sets no timer. */
+export const hasteFor = (
+  member: InstanceRecord,
+  declared: Declared,
+  hasStopCommand: () => boolean,
+  now: Instant,
+): Haste | undefined => {
+  if (member.forced || !blocksSuccessor(member, declared) || !isTerminatedAsFailed(member)) return undefined;
+  if (now < (member.endingSince ?? now) + POWER_OFF_AFTER_MS) return undefined;
+  if (mayLosePower(member, declared, hasStopCommand)) return 'power-off';
+  return hangsInShutdown(member, now) ? 'force' : undefined;
+};
