@@ -88,6 +88,22 @@ describe('elbTargetGroups', () => {
   });
 
   it.each([
+    ['[403]', 403],
+    ['[302]', 302],
+    ['[503]', undefined],
+  ])('reads the redirect or client error from the codes %s', async (codes, httpStatus) => {
+    const TargetHealth = {
+      State: 'unhealthy',
+      Reason: 'Target.ResponseCodeMismatch',
+      Description: `Health checks failed with these codes: ${codes}`,
+    } as const;
+    elb
+      .on(DescribeTargetHealthCommand)
+      .resolves({ TargetHealthDescriptions: [{ Target: { Id: 'i-1' }, TargetHealth }] });
+    expect((await groups().health(ARN)).get(instanceId('i-1'))?.httpStatus).toBe(httpStatus);
+  });
+
+  it.each([
     ['no such target group', new TargetGroupNotFoundException({ message: 'x', ...metadata }), NotFoundError],
     ['throttling', refusal('Throttling'), ThrottledError],
     ['a throttling exception', refusal('ThrottlingException'), ThrottledError],

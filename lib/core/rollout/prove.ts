@@ -25,7 +25,7 @@ export const afterCheck = (
   report: HealthReport,
   now: Instant,
 ): HealthChecks => {
-  const { health, reason, unreached, ownCheck, failedCall } = report;
+  const { health, reason, unreached, ownCheck, failedCall, targetAnswer } = report;
   const awaitsTarget = health === 'unknown' && report.awaitsTarget;
   const unanswered = report.unanswered && !awaitsTarget;
   const initializing = initializingAfter(before?.initializing, report, now);
@@ -54,6 +54,7 @@ export const afterCheck = (
       notHealthyAt: now,
       ...(initializing && { initializing }),
       ...(unreached && { unreached }),
+      ...(targetAnswer && { targetAnswer }),
     };
   if (streak !== undefined && now - streak.at < CHECK_INTERVAL_MS) return streak;
   return {

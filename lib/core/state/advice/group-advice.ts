@@ -72,11 +72,12 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
     if (drain) return [drain, next(resume), terminate(it, 'it may end without a drain')];
     if (it.targetWorks && it.because === undefined) return [resume, bootOutput(it)];
     if (it.because === undefined) return [rollBack(it) ?? correctConfig(it), bootOutput(it), resume];
+    const output = bootOutput(it);
     const isEdited = it.because.some(({ kind }) => kind === 'edit') || it.canRollBack;
     return [
       rollBack(it),
       ...aroundResume(it.because, resume),
-      bootOutput(it),
+      !it.because.some(({ command }) => command === output?.command) && output,
       !isEdited && correctConfig(it),
     ];
   },
