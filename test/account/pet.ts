@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeVolumesCommand, RebootInstancesCommand } from '@aws-sdk/client-ec2';
 import { NodesRefusedError } from '../../lib/core/base/errors.js';
 import { VOLUME_TAG } from '../../lib/core/member/tags.js';
+import { askDeadMachine, DEAD_MACHINE_BELIEFS } from './dead-machine.js';
 import { unlessDenied } from './denial.js';
 import { LEDGER_MOUNT, ledgerDocument } from './documents.js';
 import { interfacesOf } from './interfaces.js';
@@ -30,7 +31,7 @@ const POLL_MS = 10_000;
 /** The longest wait for a reboot, for EC2's change of the volume, or for the file system to follow. */
 const LONGEST_MS = 600_000;
 
-/** A file on a pet's volume goes through a replacement, a reboot and a larger `VolumeSize`. Then the group is destroyed. */
+/** A file on a pet's volume goes through a replacement, a reboot and a larger `VolumeSize`. Then its kernel dies, and the group is destroyed. */
 export async function playPet(life: Life, networkInterface: string): Promise<void> {
   const declare = (sizeGib: number) => commit(life, GROUP, ledgerDocument(life, networkInterface, sizeGib));
   await unlessDenied(life.trail, `group ${GROUP}`, () => followFile(life, declare));
@@ -84,6 +85,7 @@ async function followFile(life: Life, declare: (sizeGib: number) => Promise<void
     await ask(life, 'sizeAfterGrowth', () => until(life, () => sizeOf(life), LARGER_GIB));
     await check('fileAfterGrowth', { instance, aboveGib: 1 });
   });
+  await askDeadMachine(life, GROUP);
 }
 
 /** Asks until the answer is `wanted` or the time is up. @returns the last answer. */
@@ -191,4 +193,5 @@ export const PET_BELIEFS: readonly Belief[] = [
     seen: ({ answers }) => answers.sizeAfterGrowth,
   },
   ...FILE_BELIEFS,
+  ...DEAD_MACHINE_BELIEFS,
 ];

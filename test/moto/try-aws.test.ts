@@ -26,6 +26,7 @@ const OF_ALARMS = new Set(['SweepMissing', 'other alarms']);
 /** These need a machine that runs commands and holds data. moto's instances run only models, and the run must notice that. */
 const OF_MODELS = [
   ...FILE_BELIEFS.map(({ name }) => ({ name, seen: 'no answer' })),
+  { name: 'shutdown of a dead kernel', seen: 'no panic' },
   { name: 'key from a client', seen: 'not read back' },
   { name: 'row from a client', seen: 'not read back' },
   { name: 'pages of the archive', seen: 'not listed' },
