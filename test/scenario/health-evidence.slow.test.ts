@@ -139,7 +139,7 @@ describe('an outdated member', () => {
   );
 
   scenario(
-    'is not judged by the check while it boots in place of a failed release',
+    'gets more than the grace while it boots in place of a failed release',
     async (world) => {
       await started(world);
       const old = idsOf(world);
