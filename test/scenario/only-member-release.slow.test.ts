@@ -2,7 +2,7 @@
 
 import { describe, expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
-import { ID as GROUP } from '../advice/story.js';
+import { fault, ID as GROUP } from '../advice/story.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { clusterOf, idsOf } from '../support/scenario/scenario-clusters.js';
@@ -22,6 +22,7 @@ import { AS_ON_AWS, NEW, OLD } from '../support/scenario/scenario-rollbacks.js';
 import { ID } from '../support/scenario/scenario-rollouts.js';
 import { firingAlarms, startSite } from '../support/scenario/scenario-site.js';
 import { pets } from '../support/scenario/scenario-specs.js';
+import { stackResource } from '../support/scenario/scenario-stack.js';
 import type { World } from '../support/world.js';
 
 const ADDRESS = ['10.0.1.20'];
@@ -56,38 +57,39 @@ describe('a release that adds AllowQuorumLoss, and fails the check of its target
     });
 });
 
-scenario(
-  'a rollback keeps an only successor that serves while its agent is silent, and offers its termination',
-  async (world) => {
-    const properties = { Updating: { ...LOSS, HealthTimeout: '4m', OnFailure: 'rollback' } };
-    await found(world, etcd({ addresses: ADDRESS, properties }));
-    const silent: string[] = [];
-    world.cloud.ec2.onBoot(({ id }) => {
-      if (world.books.get(id)?.imageId !== NEW_IMAGE.ImageId) return;
-      silent.push(id);
-    });
-    const nodes = world.software();
-    world.cloud.ssm.useNodes({
-      runOnNode: nodes.runOnNode,
-      managed: (ids) =>
-        nodes
-          .managed(ids)
-          .map((it) => (silent.includes(it.instanceId) ? { ...it, pingStatus: 'ConnectionLost' } : it)),
-    });
-    await world.commit(etcd({ addresses: ADDRESS, run: NEW_IMAGE, properties }));
-    await world.advance(900);
-    expect((await world.record(GROUP)).rollout?.isRollback).toBe(true);
-    expect([world.members(GROUP).map(({ id }) => id), isUp(world)]).toEqual([silent, true]);
-    const { out } = await holdfast(world, 'status');
-    expect(out.replace(/\s+/g, ' ')).toMatch(
-      new RegExp(`terminate ${silent[0]};.* only if no server is running`),
-    );
-    silent.forEach(world.others.terminate);
-    await world.settle(GROUP, 900);
-    expect([world.members(GROUP).some(isRelease), isUp(world)]).toEqual([false, true]);
-  },
-  OUTAGE,
-);
+for (const [name, spec] of Object.entries({ etcd, postgres }))
+  scenario(
+    `a rollback keeps an only successor that serves while its agent is silent, and offers its termination: ${name}`,
+    async (world) => {
+      const properties = { Updating: { ...LOSS, HealthTimeout: '4m', OnFailure: 'rollback' } };
+      await found(world, spec({ addresses: ADDRESS, properties }));
+      const silent: string[] = [];
+      world.cloud.ec2.onBoot(({ id }) => {
+        if (world.books.get(id)?.imageId !== NEW_IMAGE.ImageId) return;
+        silent.push(id);
+      });
+      const nodes = world.software();
+      world.cloud.ssm.useNodes({
+        runOnNode: nodes.runOnNode,
+        managed: (ids) =>
+          nodes
+            .managed(ids)
+            .map((it) => (silent.includes(it.instanceId) ? { ...it, pingStatus: 'ConnectionLost' } : it)),
+      });
+      await world.commit(spec({ addresses: ADDRESS, run: NEW_IMAGE, properties }));
+      await world.advance(1_020);
+      expect((await world.record(GROUP)).rollout?.isRollback).toBe(true);
+      expect([world.members(GROUP).map(({ id }) => id), isUp(world)]).toEqual([silent, true]);
+      const { out } = await holdfast(world, 'status');
+      expect(out.replace(/\s+/g, ' ')).toMatch(
+        new RegExp(`terminate ${silent[0]};.* only if no server is running`),
+      );
+      silent.forEach(world.others.terminate);
+      await world.settle(GROUP, 900);
+      expect([world.members(GROUP).some(isRelease), isUp(world)]).toEqual([false, true]);
+    },
+    OUTAGE,
+  );
 
 scenario(
   'a rollback without a drain keeps an only successor until its checks can run again',
@@ -164,6 +166,86 @@ describe('a release that kills the only server', () => {
     },
     OUTAGE,
   );
+});
+
+describe('a release whose only member never boots', () => {
+  const NEVER_BOOTS = { ImageId: 'ami-0bad' };
+  const withLeader = (more: Parameters<typeof etcd>[0]) =>
+    postgres({ plugin: 'cluster', flavor: { ...COMMANDS, Quorum: 'leader', Stop: 'stop' }, ...more });
+  const addresses = ADDRESS;
+  const rollBack = (world: World) => holdfast(world, `group rollback ${GROUP} --yes`);
+
+  /** @returns the successor, and the volume of its predecessor. */
+  const release = async (world: World, spec = etcd, more = {}, run = NEVER_BOOTS) => {
+    const [first] = await found(world, spec({ addresses }));
+    const volume = volumeOf(world, first);
+    await world.commit(spec({ addresses, run, properties: { Updating: { ...LOSS, ...more } } }));
+    await world.advance(330);
+    const [successor] = world.members(GROUP);
+    expect(successor?.imageId).toBe(run.ImageId);
+    return { successor: successor?.id ?? '', volume };
+  };
+
+  for (const [name, spec] of Object.entries({ etcd, postgres, withLeader }))
+    story(`is ended by a rollback: ${name}`, async (world) => {
+      const { volume } = await release(world, spec);
+      await rollBack(world);
+      await world.until('the old release serves', () => isUp(world), 240);
+      expect(idsOf(world, GROUP).map((id) => volumeOf(world, id))).toEqual([volume]);
+    });
+
+  story('is ended by an automatic rollback', async (world) => {
+    await release(world, etcd, { OnFailure: 'rollback', HealthTimeout: '6m' });
+    await world.until('the old release serves', () => isUp(world), 420);
+  });
+
+  story("is ended by a stack's rollback, which succeeds only then", async (world) => {
+    const send = stackResource(world, `Shop/${GROUP}`, etcd({ addresses }), { Wait: 'true' });
+    await send('Create');
+    await world.advance(330);
+    const spec = etcd({ addresses, run: NEVER_BOOTS, properties: { Updating: LOSS } });
+    const update = await send('Update', { spec });
+    const rollback = await send('Update', { spec: etcd({ addresses }), rollsBack: true });
+    expect([update.Status, rollback.Status, isUp(world)]).toEqual(['FAILED', 'SUCCESS', true]);
+  });
+
+  /** The release's node is silent from its boot on, and EC2 reports no failure yet. */
+  const silentRelease = async (world: World) => {
+    world.cloud.ec2.onBoot(({ id, imageId }) => {
+      if (imageId === NEW_IMAGE.ImageId) world.software().cutOff(id);
+    });
+    const { successor } = await release(world, etcd, {}, NEW_IMAGE);
+    await rollBack(world);
+    return successor;
+  };
+
+  story('is ended when the instance check fails long after the rollback', async (world) => {
+    const successor = await silentRelease(world);
+    await world.advance(1_200);
+    expect(idsOf(world, GROUP)).toEqual([successor]);
+    world.others.impair(successor, 'instance');
+    await world.until('the old release serves', () => isUp(world), 480);
+  });
+
+  story('keeps a silent member whose host has failed, because it may have served', async (world) => {
+    const successor = await silentRelease(world);
+    world.others.impair(successor, 'system');
+    await world.advance(360);
+    expect(idsOf(world, GROUP)).toEqual([successor]);
+  });
+
+  story('keeps its member while the status checks cannot be read, and in a freeze', async (world) => {
+    const { successor } = await release(world);
+    const allow = fault(world, { kind: 'deny', service: 'EC2', operation: 'DescribeInstanceStatus' });
+    await rollBack(world);
+    await world.advance(180);
+    await world.api('Group.Freeze', { ID: GROUP, Reason: 'audit' });
+    allow();
+    await world.advance(180);
+    expect(idsOf(world, GROUP)).toEqual([successor]);
+    await holdfast(world, `thaw ${GROUP}`);
+    await world.until('the old release serves', () => isUp(world), 300);
+  });
 });
 
 describe('the only successor is kept', () => {
