@@ -7,9 +7,18 @@ export interface RoleKeys {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken: string;
+  readonly issuedAt: number;
 }
 
-export const newRoleKeys = (): RoleKeys => ({
+/**
+ * EC2's keys last hours, which no test does, so a script that kept them would pass. As on EC2, new keys are available five minutes
+ * before the old ones expire.
+ */
+const KEYS_CHANGE_MS = 2 * 60_000;
+const KEYS_LAST_MS = 7 * 60_000;
+
+export const newRoleKeys = (issuedAt = Date.now()): RoleKeys => ({
+  issuedAt,
   accessKeyId: `ASIA${randomBytes(8).toString('hex').toUpperCase()}`,
   secretAccessKey: randomBytes(30).toString('base64url'),
   sessionToken: randomBytes(120).toString('base64url'),
@@ -27,13 +36,30 @@ export interface Described {
   /** The user data in base64. */
   readonly userData?: string;
   readonly keys: RoleKeys;
+  /** Keys that the metadata service no longer returns, and that have not expired. */
+  readonly earlierKeys?: readonly RoleKeys[];
 }
+
+/** Replaces the instance's keys if they are due, and drops those that have expired. */
+export const withRotatedKeys = (instance: Described, now: number): Described => {
+  const all = [instance.keys, ...(instance.earlierKeys ?? [])];
+  const keys = now - instance.keys.issuedAt < KEYS_CHANGE_MS ? instance.keys : newRoleKeys(now);
+  const earlierKeys = all.filter((it) => it !== keys && now - it.issuedAt < KEYS_LAST_MS);
+  return { ...instance, keys, earlierKeys };
+};
+
+/** The instance's valid keys that have the request's session token. */
+export const keysUsedBy = (instance: Described, { headers }: IncomingMessage): RoleKeys | undefined =>
+  instance.instanceProfile === undefined
+    ? undefined
+    : [instance.keys, ...(instance.earlierKeys ?? [])].find(
+        ({ sessionToken }) => sessionToken === headers['x-amz-security-token'],
+      );
 
 /** cloud-init requests dated API versions, which are all served as `latest`. */
 const VERSION = /^\/\d{4}-\d\d-\d\d\//;
 const IDENTITY = '/latest/dynamic/instance-identity';
 const LONGEST_SECONDS = 21_600;
-const KEYS_LAST_MS = 6 * 3_600_000;
 
 /**
  * The instance metadata service, with IMDSv2 only (`HttpTokens: required`). The caller is identified by its address, to
@@ -116,12 +142,12 @@ const categoriesOf = (instance: Described): Readonly<Record<string, string>> => 
           [`iam/security-credentials/${role}`]: JSON.stringify(
             {
               Code: 'Success',
-              LastUpdated: new Date().toISOString(),
+              LastUpdated: new Date(keys.issuedAt).toISOString(),
               Type: 'AWS-HMAC',
               AccessKeyId: keys.accessKeyId,
               SecretAccessKey: keys.secretAccessKey,
               Token: keys.sessionToken,
-              Expiration: new Date(Date.now() + KEYS_LAST_MS).toISOString(),
+              Expiration: new Date(keys.issuedAt + KEYS_LAST_MS).toISOString(),
             },
             undefined,
             2,

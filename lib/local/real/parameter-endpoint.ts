@@ -15,7 +15,7 @@ import {
   type SSMClient,
 } from '@aws-sdk/client-ssm';
 import { LOCAL_REGION } from '../place.js';
-import { addressOf, type Described } from './metadata-service.js';
+import { addressOf, type Described, keysUsedBy } from './metadata-service.js';
 
 type Call = (client: SSMClient, input: unknown) => Promise<object>;
 
@@ -91,12 +91,15 @@ const isOurs = (error: Error): boolean =>
   'fault' in error || ('$fault' in error && error.$fault === 'server');
 
 /** SigV4's header names the key; region and service are part of what is signed. */
-const isSignedBy = ({ instanceProfile, keys }: Described, { headers }: IncomingMessage): boolean =>
-  instanceProfile !== undefined &&
-  new RegExp(
-    `^AWS4-HMAC-SHA256 Credential=${keys.accessKeyId}/\\d{8}/${LOCAL_REGION}/ssm/aws4_request,`,
-  ).test(headers.authorization ?? '') &&
-  headers['x-amz-security-token'] === keys.sessionToken;
+const isSignedBy = (instance: Described, request: IncomingMessage): boolean => {
+  const keys = keysUsedBy(instance, request);
+  return (
+    keys !== undefined &&
+    new RegExp(
+      `^AWS4-HMAC-SHA256 Credential=${keys.accessKeyId}/\\d{8}/${LOCAL_REGION}/ssm/aws4_request,`,
+    ).test(request.headers.authorization ?? '')
+  );
+};
 
 const bodyOf = async (request: IncomingMessage): Promise<string> => {
   const chunks: Buffer[] = [];

@@ -12,6 +12,7 @@ import {
 import type { Instant } from '../../core/base/ids.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Kept } from '../disk/persist.js';
+import { markOf, tokenOf } from '../page-token.js';
 import { arnOf } from '../place.js';
 
 interface StoredParameter {
@@ -83,14 +84,14 @@ export function parameters(world: ParameterWorld) {
           name.startsWith(path) && (input.Recursive === true || !name.slice(path.length).includes('/')),
       )
       .sort();
-    const from =
-      input.NextToken === undefined ? 0 : names.findIndex((name) => name > (input.NextToken ?? ''));
+    const mark = input.NextToken === undefined ? '' : markOf(input.NextToken);
+    const from = names.findIndex((name) => name > mark);
     const limit = Math.min(input.MaxResults ?? 10, world.pageSize);
     const page = from < 0 ? [] : names.slice(from, from + limit);
     const more = from >= 0 && from + limit < names.length;
     return {
       Parameters: page.flatMap((name) => shown(stored.get(name))),
-      ...(more && { NextToken: page.at(-1) }),
+      ...(more && { NextToken: tokenOf(page.at(-1) ?? '') }),
     };
   };
 

@@ -10,7 +10,12 @@ import {
   SSMClient,
 } from '@aws-sdk/client-ssm';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type Described, newRoleKeys, type RoleKeys } from '../../../lib/local/real/metadata-service.js';
+import {
+  type Described,
+  newRoleKeys,
+  type RoleKeys,
+  withRotatedKeys,
+} from '../../../lib/local/real/metadata-service.js';
 import { parameterEndpoint } from '../../../lib/local/real/parameter-endpoint.js';
 import { aCloud } from '../a-cloud.js';
 
@@ -70,6 +75,7 @@ describe('Parameter Store for nodes', () => {
     expect(Parameter?.LastModifiedDate).toBeInstanceOf(Date);
     const names: unknown[] = [];
     for await (const page of paginateGetParametersByPath({ client }, { Path: '/shop', Recursive: true })) {
+      expect(page.NextToken ?? '+/=').toMatch(/^\+\/.*=$/);
       names.push(...(page.Parameters ?? []).map(({ Name }) => Name));
     }
     expect(names).toHaveLength(4);
@@ -98,6 +104,24 @@ describe('Parameter Store for nodes', () => {
       clientWith(change(keys)).send(new GetParameterCommand({ Name: '/shop/first' })),
     ).rejects.toMatchObject({ name: 'UnrecognizedClientException' });
   });
+
+  it.each([
+    [119, true, 'ParameterNotFound'],
+    [120, false, 'ParameterNotFound'],
+    [419, false, 'ParameterNotFound'],
+    [420, false, 'UnrecognizedClientException'],
+  ])(
+    'after %i s, still issues the first keys: %s, and answers them with %s',
+    async (age, isCurrent, name) => {
+      const keys = newRoleKeys(0);
+      const instance = [age - 1, age].reduce((it, at) => withRotatedKeys(it, at * 1000), node(keys));
+      expect(instance.keys === keys).toBe(isCurrent);
+      const { clientWith } = await talkTo(instance);
+      await expect(clientWith(keys).send(new GetParameterCommand({ Name: '/none' }))).rejects.toMatchObject({
+        name,
+      });
+    },
+  );
 
   it('identifies callers by their address, and refuses a signature for another region', async () => {
     const keys = newRoleKeys();
