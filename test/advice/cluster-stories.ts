@@ -5,7 +5,7 @@ import { dropNewConnections } from '../support/change-outputs.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { failHosts, foundNothing, interceptCommands, withList } from '../support/cluster-faults.js';
 import { deleteParameters } from '../support/cluster-parameters.js';
-import { POSTGRES_KEYS } from '../support/postgres-group.js';
+import { POSTGRES_KEYS, postgresGroup } from '../support/postgres-group.js';
 import { destroy } from '../support/scenario/scenario-destroys.js';
 import { cattle, PET_ADDRESSES, pets, spreadCattle } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
@@ -405,6 +405,19 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
       event: 'cluster.certificate-ending',
       steps: ['account certificate'],
     },
+    ...['member.pem', 'etcd-client.crt', 'ca.crt'].map(
+      (file): Ec2Story => ({
+        group: postgresGroup(ID),
+        begin: (world) => {
+          const note = `holdfast: certificate patroni/${file} ends 2026-01-10T00:00:00Z\n`;
+          return { account: { certificate: onNodes(world, /look/, note) } };
+        },
+        shows: 'patroni-secrets',
+        omits: /kubeadm|group restart/,
+        event: 'cluster.certificate-ending',
+        steps: ['account certificate'],
+      }),
+    ),
   ],
   'backup-failing': {
     group: backedUp,

@@ -27,9 +27,11 @@ export const nextToEnd = (
   return all.sort((one, other) => one.endsAt - other.endsAt)[0];
 };
 
-/** The certificates of kubeadm need other steps than those that Holdfast's scripts issue, so their cause names the file. */
+/** The certificates of kubeadm and of Patroni need their own steps, so their cause names the file. */
 export const endingCause = ({ name }: EndingCertificate): Cause | undefined =>
-  name.startsWith('kubernetes/') ? { kind: 'certificate-expiring', resource: `/etc/${name}` } : undefined;
+  /^(?:kubernetes|patroni)\//.test(name)
+    ? { kind: 'certificate-expiring', resource: `/etc/${name}` }
+    : undefined;
 
 export const endingText = ({ instance, name, endsAt }: EndingCertificate): string => {
   const what = {
@@ -38,6 +40,9 @@ export const endingText = ({ instance, name, endsAt }: EndingCertificate): strin
     'served.crt': 'the certificate in use',
     'client.crt': "clients' certificate",
     'ca.crt': "the CA's certificate",
+    'patroni/member.pem': 'its certificate',
+    'patroni/etcd-client.crt': 'its certificate for etcd',
+    'patroni/ca.crt': "the CA's certificate",
   }[name];
   return `${what ?? name} on ${instance} ends ${new Date(endsAt).toISOString().replace('.000Z', 'Z')}, and was not renewed`;
 };

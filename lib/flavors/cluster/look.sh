@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/data-folder.sh load-member.sh state.sh
+# needs: ../node/node.sh ../node/data-folder.sh load-member.sh patroni-certificates.sh state.sh
 # Prints the member's stage and, once it has started, the result of the user's Members:
 #   stage <booting|held|waiting|starting|restoring|failed|started> [detail]
 #   grace <1 while the member makes up for its wait, else 0>
@@ -8,13 +8,14 @@
 #   output <its standard output, on one line>
 #   stale <1 if it started although another member had newer data, else 0>
 #   end <the number of lines before this one>
-# Standard error has the notes of `report_disk`, `holdfast: held`, and `holdfast: data <voter|learner|stale|none>` for a recovery.
+# Standard error has the notes on disks and certificates, `holdfast: held`, and `holdfast: data <voter|learner|stale|none>` for a recovery.
 one_line() { tr '\000-\037\177' ' '; }
 
 word=booting detail=$(lack)
 ! load_member || word=started detail=$Origin
 # Until Init has succeeded, only the boot script names the folder.
 report_disk "${DataDir:-$(grep -soPm 1 "^DataDir='\K[^']+" /var/lib/holdfast/boot)}"
+report_patroni_certificates
 if grep -qs ^held "$Stage" && [ ! -e "$Released" ]; then say held; fi
 if grep -qsxE '(held|waiting) old' "$Stage"; then
   say 'data stale'

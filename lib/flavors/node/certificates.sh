@@ -9,10 +9,13 @@ encryption() { [ -e "$Tls/$1" ]; }
 # to load as everything else.
 lasts() { SSL_CERT_FILE=/dev/null openssl x509 -in "$1" -noout -checkend "$(($2 * 86400))" >/dev/null 2>&1; }
 
-# tell_ends: reports to the control plane the certificates that expire within 14 days.
+# tell_end FILE NAME: reports the certificate to the control plane, if it exists and expires within 14 days.
+tell_end() {
+  [ ! -e "$1" ] || lasts "$1" 14 || say "certificate $2 ends $(date -u -d "$(openssl x509 -in "$1" -noout -enddate | cut -d = -f 2)" +%FT%TZ)"
+}
+
+# tell_ends: does so for the certificates in $Tls.
 tell_ends() {
   local file
-  for file in "$Tls"/*.crt; do
-    [ ! -e "$file" ] || lasts "$file" 14 || say "certificate ${file##*/} ends $(date -u -d "$(openssl x509 -in "$file" -noout -enddate | cut -d = -f 2)" +%FT%TZ)"
-  done
+  for file in "$Tls"/*.crt; do tell_end "$file" "${file##*/}"; done
 }
