@@ -69,7 +69,10 @@ const pageOf = (keys: readonly string[], start: number): string => {
   const next = `<IsTruncated>true</IsTruncated><NextContinuationToken>${end}</NextContinuationToken>`;
   const objects = keys
     .slice(start, end)
-    .map((key) => `<Contents><Key>db/${key}</Key><LastModified>${STORED_AT}</LastModified><Size>10</Size></Contents>`);
+    .map(
+      (key) =>
+        `<Contents><Key>db/${key}</Key><LastModified>${STORED_AT}</LastModified><Size>10</Size></Contents>`,
+    );
   return `<ListBucketResult>${end < keys.length ? next : ''}${objects.join('')}</ListBucketResult>`;
 };
 
@@ -90,7 +93,10 @@ async function prove(segments: number): Promise<number> {
   const cwd = testFolder();
   mkdirSync(`${cwd}/data/pg_wal`, { recursive: true });
   writeFileSync(`${cwd}/pgbackrest.conf`, 'repo1-s3-bucket=backups\nrepo1-path=/db\n');
-  writeFileSync(`${cwd}/info`, JSON.stringify([{ status: { code: 0 }, archive: [{ id: '17-1' }], backup: bases }]));
+  writeFileSync(
+    `${cwd}/info`,
+    JSON.stringify([{ status: { code: 0 }, archive: [{ id: '17-1' }], backup: bases }]),
+  );
   writeFileSync(`${cwd}/last`, last);
   const script = backup.script
     .replaceAll('/usr/local/bin/patroni-api', 'true')

@@ -8,7 +8,7 @@ import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { nodeProfile } from '../support/node-profile.js';
 import { type RealWorld, startRealWorld } from '../support/real-world.js';
 import { ADDRESSES } from '../support/software.js';
-import type { TestImage } from '../support/test-image.js';
+import { retiredBackports, type TestImage } from '../support/test-image.js';
 
 const script = `REGION=${LOCAL_REGION}\n${readFileSync(new URL('../support/agent-bucket.sh', import.meta.url), 'utf8')}`;
 const BUCKET = { name: 'agent-bucket', script };
@@ -65,7 +65,9 @@ describeOnNodes('InstallSsmAgent on a bare Debian 13', () => {
 
   it("starts the production page's etcd, which takes the key that try:aws writes by its DNS name", async () => {
     const name = 'etcd.prod.internal';
-    world = await startRealWorld({ image: { release: 'trixie', layers: [BUCKET, OFFERS_ETCD] } });
+    world = await startRealWorld({
+      image: { release: 'trixie', layers: [BUCKET, OFFERS_ETCD, retiredBackports()] },
+    });
     await world.commit(
       pets('pet', [ADDRESSES[0]], {
         plugin: 'etcd',

@@ -8,7 +8,7 @@ import { cutPower } from './failed-host.js';
 import { healthyAfterBoot } from './healthy-after-boot.js';
 import type { RealWorldOptions } from './real-world.js';
 import type { Store } from './software.js';
-import { bareImage, softwareImageWith } from './test-image.js';
+import { bareImage, retiredBackports, softwareImageWith } from './test-image.js';
 import { type Packaged, upgradeUnattended, withSecurityUpdates } from './unattended-upgrade.js';
 
 /** A group that the machine events happen to. */
@@ -93,7 +93,7 @@ export const machineEvents = (subject: Subject, only?: readonly MachineEvent[]):
     beforeAll(async () => {
       const { store, base, ...options } = subject.prepare();
       mount = store.mount;
-      lacking = withLayer(base ?? bareImage(), subject.lacking);
+      lacking = withLayer(withLayer(base ?? bareImage(), subject.lacking), retiredBackports());
       const enabled = withLayer(base ?? softwareImageWith(), subject.enabled);
       const image =
         server && plays('upgrade') ? withLayer(enabled, withSecurityUpdates(server.packages)) : enabled;

@@ -5,14 +5,15 @@ import { ADDRESSES, type ClusterInUse, clusterInUse, ID } from './cluster-in-use
 import { describeOnNodes } from './describe-on-nodes.js';
 import type { Subject } from './machine-events.js';
 import { holdfastOn } from './page-on-nodes.js';
-import { bareImage, softwareImageWith } from './test-image.js';
+import { bareImage, retiredBackports, softwareImageWith } from './test-image.js';
 
 const [FIRST, SECOND, LAST] = ADDRESSES;
 
+const MIRROR_URL = 'http://127.0.0.1:8000';
 /** apt reads the offered packages from a server on the instance's own loopback, which is down until a test starts it. */
 const MIRROR = {
   name: 'mirror',
-  script: "echo 'deb [trusted=yes] http://127.0.0.1:8000 ./' >/etc/apt/sources.list.d/offered.list",
+  script: `echo 'deb [trusted=yes] ${MIRROR_URL} ./' >/etc/apt/sources.list.d/offered.list`,
 };
 const START_MIRROR = 'systemd-run -q python3 -m http.server -b 127.0.0.1 -d /var/local/packages 8000';
 
@@ -104,7 +105,7 @@ export const outages = (subject: Subject, { software, oldLimitSeconds, more }: O
         (await healthOf(cluster)).filter(({ Reason }) => Reason?.includes(`cannot install ${software} yet`))
           .length === 2;
 
-      await world.useImage(bareImage(subject.lacking, MIRROR));
+      await world.useImage(bareImage(subject.lacking, MIRROR, retiredBackports(MIRROR_URL)));
       await cluster.underWrites('encrypted', async () => {});
       await Promise.all(dead.map(world.kill));
       for (const id of dead) world.terminate(id);
@@ -118,7 +119,7 @@ export const outages = (subject: Subject, { software, oldLimitSeconds, more }: O
       await world.until('both still name the installation', areNamed, 20);
       expect(successors()).toEqual(waiting);
 
-      await world.useImage(bareImage(subject.lacking));
+      await world.useImage(bareImage(subject.lacking, retiredBackports()));
       for (const id of waiting) await cluster.on(id, START_MIRROR);
       cluster.seen.push(`healthy after the mirror's return: ${(await world.settle(ID, 300)).toFixed()} s`);
       await cluster.underWrites('encrypted', async () => {});

@@ -81,7 +81,7 @@ export const VANILLA_EVENTS: Subject = {
       properties: {
         Init: [
           '#!/bin/bash',
-          'command -v busybox || { apt-get -qq update && apt-get -qq install -y busybox-static; }',
+          'command -v busybox || { apt-get -qq update; apt-get -qq install -y busybox-static; }',
           `[ -e /usr/local/bin/ledger ] || {\n${INSTALL_LEDGER}\n}`,
           // This does nothing to a service that runs already.
           'systemctl start ledger',

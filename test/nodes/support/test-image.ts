@@ -26,6 +26,12 @@ export const bareImage = (...layers: readonly ImageLayer[]): GuestImage => ({ re
 export const softwareImageWith = (...layers: readonly ImageLayer[]): GuestImage =>
   bareImage(...softwareImage(RELEASE).layers, ...layers);
 
+/** A source that is gone, as a release's backports are after some years. The installer of `postgres` needs all sources, and waits. */
+export const retiredBackports = (mirror = 'file:/var/local/packages'): ImageLayer => ({
+  name: 'retired-backports',
+  script: `echo 'deb ${mirror} stable-backports main' >/etc/apt/sources.list.d/backports.list`,
+});
+
 export const built = async (image: TestImage): Promise<BuiltImage | undefined> =>
   image === 'plain'
     ? undefined
