@@ -312,7 +312,7 @@ describeOnNodes('the members of a PostgreSQL cluster', () => {
       await slotsAre('reserved');
       await cluster.lines('pg_createcluster 17 new -p 5433 --start');
       // The subscriber lacks the extension of an earlier test.
-      await sql(await settled(), 'drop extension if exists vector cascade');
+      await sql(await settled(), 'drop table if exists items; drop extension if exists vector');
       await onSubscriber(`psql "$NEW" -c 'create role shop' -c 'grant create on schema public to shop'`);
       expect(await onSubscriber(subscribe)).toEqual(['CREATE SUBSCRIPTION']);
       await hasAllRows(await settled());
