@@ -46,7 +46,8 @@ const planText = ({ stack, instanceType, idleMinutes, full }: Options, where: st
   try dry runs of faulty launches, a large read of metrics, and a commit after ${idleMinutes} idle minutes${full ? more : ''}
   terminate an instance with stop protection, and fill its root disk
   launch a pet on an existing network interface, with Debian 13 and InstallSsmAgent
-  write a file on its encrypted volume, and read it after a replacement, a reboot and a larger VolumeSize${full ? production : ''}
+  write a file on its encrypted volume, and read it after a replacement, a reboot and a larger VolumeSize
+  make that pet's kernel panic, and time its forced termination${full ? production : ''}
   remove all of that, and write what it saw to a file
 It takes about ${full ? 'four hours' : 'an hour and a half'} and costs at most $${dollars(costs).toFixed(2)}:
 ${costs.map(({ what, usd }) => `  ${what}: $${usd.toFixed(3)}`).join('\n')}
