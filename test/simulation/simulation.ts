@@ -7,8 +7,10 @@ export interface Simulation<Facts = unknown> {
   readonly about: string;
   /** The sentence of each rule, for reports. */
   readonly rules?: Readonly<Record<string, string>>;
-  /** Plays the story of a seed. A campaign includes every row that has this. */
+  /** Plays the story of a seed. A campaign includes every row that has this, unless it is costly. */
   random?(seed: number, options: PlayOptions): Promise<Outcome<Facts>>;
+  /** A story takes a minute of CPU, which a campaign cannot afford. */
+  readonly isCostly?: true;
   /** The number of seeds of a command that chooses no story. When absent, that command plays the named stories. */
   readonly defaultSeeds?: number;
   readonly named?: {
