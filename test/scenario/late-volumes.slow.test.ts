@@ -181,6 +181,89 @@ describe('a new member that waits for its volume', () => {
     });
 });
 
+describe('a lasting transient error of AttachVolume', () => {
+  /** The call fails for the first instance that it is made for. */
+  const failForOneInstance = (world: World) => {
+    let failing: unknown;
+    refusing(world, 'AttachVolume', 'IncorrectState', ({ InstanceId }) => {
+      failing ??= InstanceId;
+      return InstanceId === failing;
+    });
+  };
+
+  story("ends the wait of a cluster's member while the others serve", async (world, it) => {
+    const [old = ''] = await it.start(etcd());
+    failForOneInstance(world);
+    world.others.terminate(old);
+    await world.advance(60);
+    await world.settle(ID, 900);
+    expect(it.serving()).toHaveLength(3);
+  });
+
+  story('rolls back a release that adds the volume', async (world, it) => {
+    await it.start(etcd({}, ROLLS_BACK));
+    const known = world.cloud.ec2.volumes().map(({ id }) => id);
+    refusing(world, 'AttachVolume', 'IncorrectState', ({ VolumeId }) => !known.includes(String(VolumeId)));
+    const Volumes = { ...onVolume('/var/lib/etcd').Volumes, logs: onVolume('/logs').Volumes.data };
+    await world.commit(
+      pets(ID, PET_ADDRESSES, { plugin: 'etcd', properties: ROLLS_BACK, instance: { Volumes } }),
+    );
+    await world.advance(1_320);
+    expect([(await world.view(ID)).Rollout?.Status, it.serving().length]).toEqual(['rolled-back', 3]);
+  });
+
+  story('leaves the termination of a plain pet to the user, as the last step', async (world, it) => {
+    const [old = ''] = await it.start(pet());
+    failForOneInstance(world);
+    world.others.terminate(old);
+    await world.advance(60);
+    const successor = idsOf(world, ID);
+    await world.advance(840);
+    const { Steps = [] } = (await world.view(ID)).State?.Problems[0] ?? {};
+    expect(Steps.at(-1)?.Command).toBe(`holdfast group destroy-instance ${ID} ${successor}`);
+    await holdfast(world, `group destroy-instance ${ID} ${successor} --yes`);
+    await world.settle(ID, 600);
+  });
+
+  story('costs no instance of a cluster that is down, which a shortage could prolong', async (world, it) => {
+    const old = await it.start(etcd());
+    const allow = refusing(world, 'AttachVolume', 'IncorrectState');
+    old.forEach(world.others.terminate);
+    await world.advance(240);
+    fault(world, { kind: 'no-capacity' });
+    await world.advance(780);
+    allow();
+    await world.until('the service', () => it.serving().length === 3, 300);
+  });
+
+  story('does not count throttling', async (world, it) => {
+    const [old = ''] = await it.start(etcd());
+    const allow = fault(world, { kind: 'throttle', operation: 'AttachVolume' });
+    world.others.terminate(old);
+    await world.advance(120);
+    const members = idsOf(world, ID);
+    await world.advance(720);
+    allow();
+    await world.settle(ID, 600);
+    expect(idsOf(world, ID)).toEqual(members);
+  });
+
+  story('does not count a brief error after a late release of the volume', async (world, it) => {
+    const [old = ''] = await it.start(etcd());
+    fault(world, { kind: 'slow-volume-release', ms: 720_000, times: 1 });
+    let failedAt: number | undefined;
+    refusing(world, 'AttachVolume', 'IncorrectState', () => {
+      failedAt ??= world.now();
+      return world.now() < failedAt + 90_000;
+    });
+    world.others.terminate(old);
+    await world.advance(120);
+    const members = idsOf(world, ID);
+    await world.settle(ID, 1_200);
+    expect(idsOf(world, ID)).toEqual(members);
+  });
+});
+
 describe('an attachment that EC2 refuses', () => {
   story("is named with EC2's error in a cluster", async (world, it) => {
     it.refuseLarge();
