@@ -1,15 +1,24 @@
 import { contentHash } from '../../core/base/content-hash.js';
 import type { InstanceId } from '../../core/base/ids.js';
 import type { ProbeAnswer } from '../../ports/flavor.js';
-import { isUndecided } from '../../ports/instance-provider.js';
+import { isUndecided, type StatusChecks } from '../../ports/instance-provider.js';
 
-/** The instances on which EC2's status checks have no verdict. */
-export const undecidedIn = (answer: ProbeAnswer): readonly InstanceId[] => {
-  if (answer.kind === 'several') return answer.answers.flatMap(undecidedIn);
+const instancesWith = (
+  answer: ProbeAnswer,
+  holds: (checks: StatusChecks) => boolean,
+): readonly InstanceId[] => {
+  if (answer.kind === 'several') return answer.answers.flatMap((part) => instancesWith(part, holds));
   return answer.kind === 'status-checks'
-    ? [...answer.checks].flatMap(([id, checks]) => (isUndecided(checks) ? id : []))
+    ? [...answer.checks].flatMap(([id, checks]) => (holds(checks) ? id : []))
     : [];
 };
+
+/** The instances on which EC2's status checks have no verdict. */
+export const undecidedIn = (answer: ProbeAnswer): readonly InstanceId[] => instancesWith(answer, isUndecided);
+
+/** The instances that fail a status check of EC2. */
+export const failedStatusIn = (answer: ProbeAnswer): readonly InstanceId[] =>
+  instancesWith(answer, ({ instance, system }) => instance === 'impaired' || system === 'impaired');
 
 /** A pass stores this, and the sweep compares it. */
 export const undecidedDigest = (ids: Iterable<InstanceId>): string | undefined => {
