@@ -64,6 +64,11 @@ export const lossCause = (state: PassState): Cause => {
     (slot) => !stale.some(({ logicalId }) => logicalId === slot),
   );
   if (cause.survivor !== undefined && awaited.length === 0) return { ...cause, kind: 'only-old-data' };
+  if (cause.kind === 'quorum-lost' && cause.instances !== undefined) {
+    const { plugin, properties } = revision.spec.flavor;
+    const unit = state.runtime.flavors.find(plugin)?.serverUnit?.(properties);
+    return { ...cause, ...(unit && { unit }) };
+  }
   // The successor of a waiting member would wait too.
   return resource === undefined || stale.some(({ id }) => id === resource) ? cause : { ...cause, resource };
 };
