@@ -14,6 +14,7 @@ import type { Result } from '../api-types.js';
 import { askFlavor, asMemberOf, flavorContext } from '../health/ask-flavor.js';
 import { viewWhenAllEnded } from '../health/ended-cluster.js';
 import { memberDataIn } from '../health/node-notes.js';
+import { restoreSecondsIn } from '../health/restore-notes.js';
 import { runtimeFor } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
 import { nodeFor } from '../pass/drain/run-task.js';
@@ -83,6 +84,9 @@ export const recoverNow = async (
   const survivor = asMemberOf(revision)(survivorOf(cluster, Instance));
   const check = await checkQuorum(cluster);
   const { view, answered } = check;
+  const [busy] = [...restoreSecondsIn(check.notes)].find(([, seconds]) => seconds > 0) ?? [];
+  if (busy !== undefined)
+    throw new RefusedError(`a recovery or restore of group "${ID}" is still running on ${busy}: wait for it`);
   if (view?.kind === 'lost' && view.allEnded) {
     await refuseIfPartitionPossible(cluster, answered);
     const [partner] = await partnersOf(cluster);

@@ -1,3 +1,7 @@
+import type { InstanceId, Instant } from '../base/ids.js';
+import type { InstanceRecord } from '../member/instance.js';
+import type { ClusterView } from './cluster.js';
+
 /** How a lost quorum is recovered: by `flavor recover`, by that once the document has a `Recover` command, or by hand. */
 export type Recovery = 'guided' | 'needs-command' | 'manual';
 
@@ -12,7 +16,39 @@ export interface ClusterTraits {
   readonly archive?: 'new' | 'restoring' | 'founded';
   /** Set for a sharded store. `moving`: the instances that may be moving their data away. */
   readonly shards?: { readonly moving: readonly string[] };
+  readonly restoring?: RestoringMember;
 }
+
+/** The cluster is down while a restore or recovery runs on this member, until this time at the latest. */
+export interface RestoringMember {
+  readonly instance: InstanceId;
+  readonly until: Instant;
+}
+
+/** A member that misses its health checks counts as restoring for this long, so that one lost check offers no termination. */
+const SILENT_MS = 3 * 60_000;
+
+/** `secondsLeft` has each member that has answered its health check, with 0 if it restores nothing. */
+export const restoringMember = (
+  {
+    records,
+    cluster,
+  }: { readonly records: readonly InstanceRecord[]; readonly cluster: ClusterView | undefined },
+  secondsLeft: ReadonlyMap<InstanceId, number>,
+  known: RestoringMember | undefined,
+  now: Instant,
+): RestoringMember | undefined => {
+  if (cluster?.kind === 'read') return undefined;
+  const untilOf = (id: InstanceId): Instant => {
+    const seconds = secondsLeft.get(id);
+    if (seconds !== undefined) return now + seconds * 1000;
+    return known?.instance === id ? Math.min(known.until, now + SILENT_MS) : now;
+  };
+  return records
+    .filter(({ state }) => state === 'running')
+    .map(({ id }) => ({ instance: id, until: untilOf(id) }))
+    .find(({ until }) => until > now);
+};
 
 export const MANUAL_RECOVERY = 'docs/reference/runbooks.md#recover-kubernetes-by-hand';
 

@@ -1,7 +1,8 @@
-import type { ClusterTraits } from '../../../core/cluster/recovery.js';
+import { type ClusterTraits, restoringMember } from '../../../core/cluster/recovery.js';
 import { recencyOf } from '../../../core/volumes/newest-data.js';
 import { type Archive, recoveryOf } from '../../../ports/flavor.js';
 import { clusterPlace } from '../../health/ended-cluster.js';
+import { restoreSecondsIn } from '../../health/restore-notes.js';
 import type { PassState } from '../pass-state.js';
 import { movingMembers } from './shard-problems.js';
 
@@ -24,11 +25,14 @@ export const clusterTraits = (state: PassState): ClusterTraits | undefined => {
   const flavor = runtime.flavors.find(plugin);
   const place = clusterPlace(runtime, revision);
   const archive = flavor?.archive?.(properties);
+  const known = state.group.status.cluster?.restoring;
+  const restoring = restoringMember(state, restoreSecondsIn(state.notes), known, runtime.clock.now());
   return (
     place && {
       path: place.path,
       recovery: recoveryOf(flavor, properties),
       restoresAlone: flavor?.restoresAlone?.(properties) ?? false,
+      ...(restoring && { restoring }),
       ...(archive && { archive: stageOf(state, archive) }),
       ...(revision.quorum?.sharded && { shards: { moving: movingMembers(state) } }),
     }

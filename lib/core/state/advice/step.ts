@@ -131,7 +131,7 @@ export const describe = ({ group }: Incident) =>
 export const unhealthy = ({ group }: Incident) =>
   inspect(`group describe ${group} --unhealthy`, 'lists the instances that fail');
 export const events = ({ group }: Incident) => inspect(`group events ${group}`, 'shows what happened');
-export const checkMembers = ({ group }: Incident) =>
+export const checkMembers = ({ group }: Pick<Incident, 'group'>) =>
   inspect(`flavor healthy ${group}`, 'runs a health check on each member');
 export const rollBack = ({ group, canRollBack }: Incident) =>
   canRollBack && run(`group rollback ${group}`, 'returns to the last revision that converged');
