@@ -9,7 +9,15 @@ import { bucketEndpoint } from '../../lib/local/real/bucket-endpoint.js';
 import { newRoleKeys } from '../../lib/local/real/metadata-service.js';
 import { aCloud } from '../local/a-cloud.js';
 
-const SCRIPTS = ['node.sh', 'fetch.sh', 'bucket.sh', 'list-objects.sh', 'backup.sh', 'restore.sh']
+const SCRIPTS = [
+  'node.sh',
+  'fetch.sh',
+  'bucket.sh',
+  'list-objects.sh',
+  'backup.sh',
+  'restore-notes.sh',
+  'restore.sh',
+]
   .map((file) => shellFile(import.meta.url, `../../lib/flavors/node/${file}`))
   .join('\n');
 const KEYS = newRoleKeys();
@@ -214,4 +222,61 @@ it('reports why a backup failed, and then deletes nothing', async () => {
   expect(denied).toMatchObject({ code: 1, stdout: '' });
   expect(denied.stderr).toMatch(/cannot store it in s3:\/\/payroll\/.*: curl: \(22\).* 404/);
   expect(await sizeOf(`${FOLDER}/20261220T000000Z.db`)).toBe(1);
+});
+
+describe('a backup on a disk with little room', () => {
+  /** The disk had `free` MiB before the scratch folder was filled. `least` gets the free space at each write of `grow`. */
+  const save = async (free: number, make: string, ...then: readonly string[]) => {
+    const { run } = await start();
+    return run(
+      'Name=20261223T060000Z Keep=all',
+      `left() { echo $((${free} - $(du -sm --apparent-size "$scratch/saving" | cut -f 1))); }`,
+      'df() { echo title; if [[ $* == *avail* ]]; then left; else echo /data; fi; }',
+      'grow() { for n in {1..300}; do truncate -s "+$2M" "$1/copy"; left >>"$scratch/least"; sleep 0.02; done; }',
+      `make() { ${make}; }`,
+      ...(then.length > 0
+        ? then
+        : [
+            '(back_up db "$scratch/saving" make); code=$?',
+            'tail -n 1 "$scratch/least"; ls "$scratch"; (exit "$code")',
+          ]),
+    );
+  };
+
+  it.each([
+    [2_000, 10, 400, 512],
+    [200, 2, 70, 100],
+  ])(
+    'with %i MiB free is ended in time, names the disk, and leaves no file',
+    async (free, step, least, most) => {
+      const { code, stdout, stderr } = await save(free, `grow "$1" ${step}`);
+      const [note, left, ...files] = stdout.trim().split('\n');
+      expect([code, note, files]).toEqual([69, 'no-room /data', ['least']]);
+      expect(stderr).toMatch(/^holdfast: the file system at \/data has no room .*VolumeSize\n$/);
+      expect(Number(left)).toBeGreaterThan(least);
+      expect(Number(left)).toBeLessThanOrEqual(most + step);
+    },
+  );
+
+  it('counts the part that the upload copies', async () => {
+    const { code } = await save(16, 'head -c 5M /dev/zero >"$1/file"; put() { sleep 5; }');
+    expect(code).toBe(69);
+  });
+
+  it('is stored if it is small', async () => {
+    const { code, stdout } = await save(70, 'head -c 5000000 /dev/urandom >"$1/file"');
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^stored 5000000 /)]);
+  });
+
+  it('stops writing, and deletes its copy, when the agent kills its script', async () => {
+    const { stdout } = await save(
+      9_000,
+      'grow "$1" 1',
+      'export scratch Bucket Path Name Keep',
+      'setsid bash -c "$(declare -f); back_up db $scratch/saving make" & script=$!',
+      'until [ -s "$scratch/least" ]; do sleep 0.05; done; kill -KILL -- "-$script"; wait',
+      'flock -w 3 /run/holdfast-backup.lock ls "$scratch"',
+    );
+    expect(stdout).toBe('least\n');
+  });
 });

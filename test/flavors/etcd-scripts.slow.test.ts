@@ -33,6 +33,7 @@ describe('a new cluster from a snapshot', () => {
     runFunctions(
       etcd('snapshot-tool', 'renew'),
       `own_url() { :; }
+      in_time() { "$@"; }
       date() { echo ${now}; }
       etcdutl() {
         case $* in
@@ -78,7 +79,7 @@ describe('a new cluster from a snapshot', () => {
   it('keeps the data that it replaces', () => {
     const { stdout } = runFunctions(
       etcd('return', 'renew'),
-      'DataDir=$PWD; mkdir -p member new/new/member; echo old >member/db; echo new >new/new/member/db',
+      'DataDir=$PWD; mkdir -p member new/new/member; echo old >member/db; echo new | tee new/new/holdfast >new/new/member/db',
       'replace new && cat member/db member.lost-*/db',
     );
     expect(stdout).toBe('new\nold');

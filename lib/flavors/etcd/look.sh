@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/server-error.sh etcdctl.sh supervise.sh
+# needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/restore-notes.sh ../node/server-error.sh etcdctl.sh supervise.sh
 # Prints, line by line:
 #   self <hex id>
 #   health <true|false> [reason]     true: this member has just read through a quorum
@@ -26,6 +26,7 @@ memory_trouble() {
 
 tell_ends
 report_disk "$DataDir"
+report_restore
 own=$(cat "$DataDir/holdfast" 2>/dev/null)
 # A pass waits ten seconds for this script. While Parameter Store does not answer, a member's own mark stands in for it.
 if [ -n "$own" ]; then founded=$(briefly 4 lookup "$Path/cluster"); else founded=$(lookup "$Path/cluster"); fi
@@ -44,6 +45,7 @@ if ! read -r cluster self leader learner alarms < <(status 127.0.0.1 with-alarms
   step=$(lack || cat /run/holdfast-etcd.stage 2>/dev/null || echo 'has not started')
   [ "$step" != 'is a voter' ] || step='etcd does not answer'
   [[ $step != etcd* && $step != 'is joining'* ]] || step+=$(server_error holdfast-etcd /var/log/holdfast-etcd.log '( C \| |^panic: |"level":"(fatal|panic)".*?"msg":")\K.*')
+  ! is_restoring || step='is restoring or recovering the cluster'
   say "$(memory_trouble || echo "$step")"
   exit 66
 fi

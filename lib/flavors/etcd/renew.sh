@@ -1,4 +1,4 @@
-# needs: ../node/node.sh etcdctl.sh member.sh return.sh snapshot-tool.sh
+# needs: ../node/node.sh ../node/restore.sh etcdctl.sh member.sh return.sh snapshot-tool.sh supervise.sh
 # Creates a one-member cluster from a snapshot. The cluster has a new id, so returning members of the old one cannot mix with it.
 
 needs_tool() { Tool=$(snapshot_tool) || refuse 'has no etcdutl, which etcd 3.6 and newer needs to restore a snapshot: install it'; }
@@ -10,7 +10,7 @@ can_bump() { [[ $("$Tool" snapshot restore --help 2>&1) == *--bump-revision* ]];
 # is restored twice.
 bump_for() {
   local revision target=$((($(date +%s) - 1735689600) * 100000))
-  revision=$("$Tool" snapshot status "$1" -w fields | sed -n 's/^"Revision" : //p')
+  revision=$(in_time "$Tool" snapshot status "$1" -w fields | sed -n 's/^"Revision" : //p')
   [ -n "$revision" ] && echo $((target > revision ? target - revision : 1000000000))
 }
 
@@ -18,15 +18,63 @@ warn_of_revision() {
   can_bump || say "warning: restart all clients of etcd: this version cannot raise the revision, so their watches may miss writes"
 }
 
-# renew FOLDER: restores FOLDER/snapshot to FOLDER/new, as the data of a new cluster.
+# renew FOLDER: restores FOLDER/snapshot to FOLDER/new, as the data of a new cluster, and deletes it.
 renew() {
   local bump=''
   ! can_bump || bump=$(bump_for "$1/snapshot") || return
-  "$Tool" snapshot restore "$1/snapshot" ${bump:+--bump-revision "$bump" --mark-compacted} --data-dir "$1/new" --name "$Instance" --initial-cluster "$Instance=$(own_url)" --initial-advertise-peer-urls "$(own_url)" --initial-cluster-token "$Path/$Instance/$(date +%s)"
+  in_time "$Tool" snapshot restore "$1/snapshot" ${bump:+--bump-revision "$bump" --mark-compacted} --data-dir "$1/new" --name "$Instance" --initial-cluster "$Instance=$(own_url)" --initial-advertise-peer-urls "$(own_url)" --initial-cluster-token "$Path/$Instance/$(date +%s)" &&
+    rm -f "$1/snapshot"
 }
 
-# replace FOLDER: switches this member to the new cluster's data; `announce` then publishes its id. The old data stays beside the new.
+# quorum_elsewhere CLUSTER ADDRESS...: prints the other members at which that cluster has a quorum.
+quorum_elsewhere() (
+  for peer in "${@:2}"; do
+    [ "$peer" = "$Address" ] || { speaks "$peer" "$1" && echo "$peer"; } &
+  done
+  wait
+)
+
+# replace FOLDER: moves the new cluster's data and mark into place, or else changes nothing. The old data stays beside the new.
 replace() {
-  [ ! -e "$DataDir/member" ] || mv "$DataDir/member" "$DataDir/member.lost-$(date -u +%Y%m%dT%H%M%SZ)" || return
-  rm -f "$DataDir/holdfast" && mv "$1/new/member" "$DataDir/member" && rm -rf "$1" && chown -R --reference="$DataDir" "$DataDir" && flush
+  local lost
+  lost=$DataDir/member.lost-$(date -u +%Y%m%dT%H%M%SZ)
+  [ ! -e "$DataDir/member" ] || mv "$DataDir/member" "$lost" || return
+  mv "$1/new/member" "$DataDir/member" && mv "$1/new/holdfast" "$DataDir/holdfast" && { flush; return 0; }
+  [ ! -e "$DataDir/member" ] || mv "$DataDir/member" "$1/new/member"
+  [ ! -e "$lost" ] || mv "$lost" "$DataDir/member"
+  return 1
+}
+
+# switch_to FOLDER OLD-CLUSTER: starts etcd on FOLDER/new, closed to clients, publishes its id, and only then moves the data. So after a
+# failure the old data has its place and its mark, and the member starts from it. Sets `Why` if it knows the cause of a failure.
+switch_to() {
+  local new='' peers
+  chown -R --reference="$DataDir" "$1" || return
+  launch --data-dir "$1/new" --listen-client-urls "$(client_urls 127.0.0.1)"
+  while_starting "$etcd" reads 127.0.0.1 && read -r new _ < <(status 127.0.0.1)
+  end_etcd
+  [ -n "$new" ] && echo "$new" >"$1/new/holdfast" && flush || return
+  # shellcheck disable=SC2086
+  peers=$(quorum_elsewhere "$2" $Members)
+  [ -z "$peers" ] || { Why="${peers%%$'\n'*} has regained the quorum meanwhile"; return 1; }
+  publish_cluster "$new" || { Why="cannot write $Path/cluster"; return 1; }
+  replace "$1" || { publish_cluster "$2"; return 1; }
+}
+
+# with_etcd_stopped COMMAND...: runs COMMAND, which creates a new cluster in `folder`, and starts the member again. Exits after a failure.
+# It holds the lock of `live` meanwhile, because a user may start the unit.
+with_etcd_stopped() {
+  local Why='see /var/log/holdfast.log' failure=''
+  unsupervise || refuse 'cannot stop etcd'
+  { flock -w 10 9 && "$@"; } 9>/run/holdfast-etcd.lock >>/var/log/holdfast.log 2>&1 || failure=$(reason_for "$DataDir" "$Why")
+  rm -rf "$folder"
+  supervise 8>&-
+  [ -z "$failure" ] || { say "could not create a new cluster, and its data is unchanged: $failure"; exit 1; }
+}
+
+# await_new_cluster: waits for the member's second start. Its etcd has served from this data once.
+await_new_cluster() {
+  retry "$(seconds_left 60)" speaks 127.0.0.1 "$(cat "$DataDir/holdfast")" ||
+    { say 'has created a new cluster, but its etcd does not serve yet: see "journalctl -u holdfast-etcd"'; exit 1; }
+  warn_of_revision
 }

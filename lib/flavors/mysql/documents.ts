@@ -40,7 +40,7 @@ export const DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('mysql', Pat
   },
   recover: {
     description: 'Creates a Galera cluster from one surviving member',
-    timeoutSeconds: 360,
+    timeoutSeconds: 3_600,
     script: documentScript(import.meta.url, './recover.sh'),
   },
   backup: {

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/server-error.sh galera.sh
+# needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/restore-notes.sh ../node/server-error.sh galera.sh
 # Prints this member's view of its cluster:
 #   cluster <uuid>
 #   status <Primary|non-Primary|Disconnected>
@@ -20,6 +20,7 @@ has_data() { grep -qsE '^uuid: +[0-]*[1-9a-f]' "$Data/grastate.dat"; }
 
 tell_ends
 report_disk "$Data"
+report_restore
 values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
   code=$?
   if has_data && ! grep -qsE 'is incomplete|before a recovery' "$Waits"; then

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/lookup.sh galera.sh history.sh
+# needs: ../node/node.sh ../node/lookup.sh ../node/restore.sh galera.sh history.sh
 # Creates a cluster from this member's data, after all others were lost. Members that join get a copy of it.
 { Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || {
   say "the metadata service does not answer"
@@ -8,7 +8,17 @@
 # name UUID: renames the cluster, so that no member continues from a disk with writes that this member never saw.
 name() {
   Cluster=$1-$(date +%s)
-  put_parameter "$Path/cluster" "$Cluster" String && belong "$Cluster"
+  publish_cluster "$Cluster" && belong "$Cluster"
+}
+
+# found_patiently: founds the cluster, and waits while its server is starting. MariaDB's unit would end a start after 15 minutes.
+found_patiently() {
+  local limit=/run/systemd/system/mariadb.service.d/holdfast-recover.conf
+  if [ -d /run/systemd/system ]; then
+    mkdir -p "${limit%/*}" && printf '[Service]\nTimeoutStartSec=%s\n' "$(seconds_left 60)" >"$limit" && systemctl daemon-reload
+  fi
+  found 8>&- || while_starting "$(pgrep -xo mariadbd)" is_synced
+  [ ! -e "$limit" ] || { rm "$limit" && systemctl daemon-reload; }
 }
 
 go_on_alone() {
@@ -19,16 +29,18 @@ go_on_alone() {
     sql "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'" || sql 'SET GLOBAL wsrep_provider_pc_bootstrap = ON'
   else
     stop
-    found
+    found_patiently
   fi
 }
 
+refuse_second
+note_wait
 Cluster=$(lookup "$Path/cluster")
 [ $? != 1 ] || { say "cannot read $Path/cluster"; exit 66; }
 # A member that can reach the others rejoins the primary component by itself.
 retry 20 is_primary || undisturbed go_on_alone
 retry 60 is_synced || {
-  say "cannot create a cluster from this member"
+  say "cannot create a cluster from this member: $(reason_for "$Data" 'see "journalctl -u mariadb"')"
   exit 1
 }
 own=$(status wsrep_cluster_state_uuid)

@@ -3,6 +3,8 @@
 # is written through this member to all others.
 beside=$Scratch-restoring/socket
 Restored=/run/holdfast-restored
+# This document has twelve hours.
+WaitsEnd=$((EPOCHSECONDS + 43200))
 # The largest max_allowed_packet that MariaDB accepts. The backup does not say which limit its rows were written under.
 MOST_PACKET=1073741824
 
@@ -59,11 +61,13 @@ count=$(tables) || refuse 'cannot count the tables of its cluster: try again'
 [ "$count" = 0 ] || refuse "the cluster holds $count tables: a backup can be restored only into an empty one; $GO_BACK"
 use_folder "${beside%/*}"
 trap end_beside EXIT
-{ download "$folder/file" && mkdir "$folder/data" && tar -xzf "$folder/file" -C "$folder/data" && rm "$folder/file"; } >>/var/log/holdfast.log 2>&1 || refuse "cannot read $From: the node role lacks access, or it is not a backup of MariaDB"
+{ download "$folder/file" && mkdir "$folder/data" && tar -xzf "$folder/file" -C "$folder/data" && rm "$folder/file"; } >>/var/log/holdfast.log 2>&1 ||
+  refuse "$(reason_for "$folder" "cannot read $From: the node role lacks access, or it is not a backup of MariaDB")"
 chown -R mysql: "$folder"
 mariadbd --no-defaults --user=mysql --datadir="$folder/data" --socket="$beside" --pid-file="$folder/pid" --skip-networking --max-allowed-packet="$MOST_PACKET" >>/var/log/holdfast.log 2>&1 8>&- &
 server=$!
-retry 120 mariadb --socket="$beside" -u root -e 'SELECT 1' >/dev/null 2>&1 || refuse 'MariaDB does not start on the data of the backup'
+WaitsEnd=$((EPOCHSECONDS + 3300)) while_starting "$server" mariadb --socket="$beside" -u root -e 'SELECT 1' >/dev/null 2>&1 ||
+  refuse "$(reason_for "$folder" 'MariaDB does not start on the data of the backup')"
 # A member refuses schema changes during the last stage of its own backup (https://github.com/MariaDB/server/pull/1877).
 exec 9>/run/holdfast-backup.lock
 flock 9
@@ -75,7 +79,7 @@ sql "CREATE TABLE IF NOT EXISTS mysql.$RESTORING (n INT PRIMARY KEY) ENGINE = In
 dump 2>>/var/log/holdfast.log | mariadb -u root --max-allowed-packet="$MOST_PACKET" --comments --binary-mode 2>>/var/log/holdfast.log
 case ${PIPESTATUS[*]} in
   '0 0') ;;
-  *) say "not all of it was loaded; drop the databases that it created before you try again: $(tail -n 1 /var/log/holdfast.log | cut -c -300)"; exit 1 ;;
+  *) say "not all of it was loaded; drop the databases that it created before you try again: $(reason_for "$Data" "$(tail -n 1 /var/log/holdfast.log | cut -c -300)")"; exit 1 ;;
 esac
 # Tables of engines other than InnoDB are not synced at a commit.
 sync -f "$Data"

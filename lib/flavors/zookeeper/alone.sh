@@ -1,4 +1,4 @@
-# needs: ../node/node.sh member.sh supervise.sh
+# needs: ../node/node.sh ../node/restore.sh member.sh supervise.sh
 # Starts a single-server ensemble. The ensemble has a new id, so a server that returns with a disk of the previous ensemble is not a member.
 
 # know_self: sets the `data`, `id` and `address` of this server.
@@ -13,14 +13,20 @@ start_alone() {
   rm -f "$Home"/zoo.cfg.dynamic*
   entry "$id" "$address" participant >"$file"
   sed -i "s|^dynamicConfigFile=.*|dynamicConfigFile=$file|" "$Home/zoo.cfg"
-  openssl rand -hex 8 >"$Home/cluster"
+  openssl rand -hex 8 >"$Home/cluster.new"
   chown zookeeper: "$Home"/zoo.cfg*
-  start_server
-  retry 60 alone || { say 'did not start as a single-server ensemble'; exit 1; }
+  start_server 8>&-
+  # The supervisor starts the server again after each failure, so only the first minute allows for another process.
+  retry 60 alone || while_starting "$(server_pid)" alone ||
+    { say "did not start as a single-server ensemble: $(reason_for "$data" 'see "journalctl -u holdfast-zookeeper"')"; exit 1; }
 }
 
-# tell_all: publishes this ensemble as the group's.
+# tell_all: publishes this ensemble as the group's. The volume keeps the old id until then, because a successor sets aside data whose id
+# is not the group's.
 tell_all() {
-  [ ! -s "$Home/cluster" ] || retry 30 put_parameter "$Path/cluster" "$(cat "$Home/cluster")" String || exit 1
+  local file=$Home/cluster.new
+  [ -s "$file" ] || file=$Home/cluster
+  [ ! -s "$file" ] || publish_cluster "$(cat "$file")" || { say "runs alone, but cannot write $Path/cluster"; exit 1; }
+  [ "$file" = "$Home/cluster" ] || { mv "$file" "$Home/cluster" && flush; } || exit 1
   retry 30 put_parameter "$Path/first" "$(metadata instance-id)" String || exit 1
 }

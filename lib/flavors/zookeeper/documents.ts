@@ -61,7 +61,7 @@ export const DOCUMENTS: readonly NodeDocument[] = ensembleDocuments('zookeeper',
   },
   recover: {
     description: 'Creates an ensemble from the data of one surviving server',
-    timeoutSeconds: 240,
+    timeoutSeconds: 3_600,
     script: documentScript(import.meta.url, './recover.sh'),
   },
   backup: {

@@ -10,8 +10,10 @@ is_empty() { [ "$(nodes 127.0.0.1)" -le "$EMPTY" ]; }
 serves 127.0.0.1 || refuse 'is not serving requests, so the contents of its ensemble are unknown'
 is_empty || refuse "the ensemble holds $(nodes 127.0.0.1) nodes: a backup can be restored only into an empty one; $GO_BACK"
 use_folder "$data/restoring"
+note_wait
 { download "$folder/file" && tar -xzf "$folder/file" -C "$folder" --no-same-owner && compgen -G "$folder/version-2/snapshot.*"; } >>/var/log/holdfast.log 2>&1 ||
-  refuse "cannot read $From: the node role lacks access, or it is not a backup of ZooKeeper"
+  refuse "$(reason_for "$data" "cannot read $From: the node role lacks access, or it is not a backup of ZooKeeper")"
+rm "$folder/file"
 sync -f "$folder" || refuse "cannot write to $folder"
 is_empty || refuse 'a client has just written to the ensemble'
 for other in $(servers 127.0.0.1 | awk -v id="$id" '$1 != id { print $1 }'); do
@@ -30,7 +32,6 @@ if ! { mv "$data/version-2" "$data/version-2.lost-$(date -u +%Y%m%dT%H%M%SZ)" &&
   exit 1
 fi
 chown -R zookeeper: "$data/version-2"
-exec 8>&-
 start_alone "$epoch"
 tell_all
 echo "$From" >"$Home/restored"

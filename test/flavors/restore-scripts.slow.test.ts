@@ -1,0 +1,299 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { nodeDocuments } from '../../lib/flavors/index.js';
+import { withNeeds } from '../../lib/flavors/script/build-script.js';
+import { testFolder } from '../support/test-folder.js';
+
+const MINUTE = 60;
+
+/** Only `sleep` advances the clock, by 20 seconds. Parameter Store is the file `cluster`, and `df` reports the MiB in the files `size` and `free`. */
+const NODE = `
+  unset EPOCHSECONDS SECONDS; EPOCHSECONDS=0 SECONDS=0 Path=/kv From=s3://backups/kv
+  sleep() { EPOCHSECONDS=$((EPOCHSECONDS + 20)) SECONDS=$((SECONDS + 20)); echo "$SECONDS" >"$Here/seconds"; }
+  timeout() { while [[ $1 == -* || $1 == [0-9]* ]]; do shift; done; "$@"; }
+  df() { echo title; if [[ $* == *avail* ]]; then echo "$(<"$Here/size") $(<"$Here/free") /data"; else cat "$Here/size"; fi; }
+  chown() { :; }; sync() { :; }; systemctl() { :; }
+  curl() { echo "no stub answers curl $*" >&2; return 7; }`;
+/** These follow the scripts' own definitions. */
+const SERVICES = `
+  curl_from() { :; }; metadata() { echo 10.0.0.1; }
+  lookup() { cat "$Here/cluster"; }
+  put_parameter() { [ "$1" != /kv/cluster ] || echo "$2" >"$Here/cluster"; }`;
+
+/** A node whose files outlast its commands. `run` starts a document with `stubs` in place of the functions and programs that it uses. */
+const aNode = (flavor: string, setUp: string, ownStubs: string) => {
+  const here = testFolder();
+  const bash = (script: string) => {
+    const input = `Here=${here}\n${script.replaceAll(/\/(?:run|etc|var\/log|var\/lib)\//g, `${here}/`)}`;
+    const { status, stdout, stderr } = spawnSync('bash', ['-s'], { input, cwd: here, encoding: 'utf8' });
+    return { status, stdout: stdout.trim(), stderr: stderr.trim() };
+  };
+  bash(`echo old >cluster; echo 1000 >size; echo 900 >free; echo 0 >seconds; ${setUp}`);
+  const withStubs = (path: string, stubs: string, main?: string) => {
+    const url = new URL(`../../lib/flavors/${path}.sh`, import.meta.url);
+    const texts = withNeeds(url, (it) => readFileSync(it, 'utf8')).map(({ text }) => text);
+    const entry = texts.pop();
+    return [NODE, ...texts, SERVICES, ownStubs, stubs, main ?? entry].join('\n');
+  };
+  /** The command by which a health check prints its notes. */
+  const check = `{ ${withStubs(`${flavor}/look`, '', 'report_restore')}\n}`;
+  return {
+    run: (name: string, stubs = '') => bash(`{ ${withStubs(`${flavor}/${name}`, stubs)}\n} </dev/null`),
+    /** Runs `script` at the first call of `meanwhile` in a stub, and writes its output to the file `meanwhile`. */
+    during: (name?: string) => {
+      const script = name === undefined ? check : withStubs(`${flavor}/${name}`, '');
+      bash(`cat >other <<'END_OF_OTHER'\nHere=${here}\n${script}\nEND_OF_OTHER`);
+      return 'meanwhile() { [ -e "$Here/meanwhile" ] || bash "$Here/other" &>"$Here/meanwhile" 8>&- 9>&-; }';
+    },
+    notes: () => bash(check).stderr,
+    sh: (script: string) => bash(script).stdout,
+    /** The time that the last command has waited, rounded down to five minutes. */
+    minutes: () => 5 * Math.floor(Number(bash('cat seconds').stdout) / (5 * MINUTE)),
+  };
+};
+
+it.each(['etcd-recover', 'etcd-restore', 'zookeeper-recover', 'zookeeper-restore', 'mysql-recover'])(
+  'the document %s outlasts its waits of 55 minutes',
+  (name) => {
+    expect(nodeDocuments.find((it) => it.name === name)?.timeoutSeconds).toBe(60 * MINUTE);
+  },
+);
+
+describe('etcd', () => {
+  /** Each etcd serves after `Start` seconds. The unit's etcd serves at once, if its data is that of a new cluster. */
+  const STUBS = `
+    Start=0
+    meanwhile() { :; }
+    etcd() { touch "$Here/started-$BASHPID"; exec sleep 600; }
+    ip() { :; }; unshare() { rescue "\${@: -1}"; }; members() { :; }; has_port() { false; }; keys() { echo 7; }
+    etcdctl() { cp "\${4%/*}/old/member/db" "$4"; }
+    download() { echo backup >"$1"; }
+    snapshot_tool() { echo etcdutl; }
+    etcdutl() { [ "$3" = --help ] || { mkdir -p "$5/member/wal" && cp "$3" "$5/member/db"; }; }
+    reads() {
+      until [ -e "$Here/started-$etcd" ]; do command sleep 0.01; done
+      [ "$etcd" = "\${Seen:-}" ] || Seen=$etcd Since=$SECONDS
+      meanwhile; ((SECONDS - Since >= Start))
+    }
+    status() { echo new 1 1 false; }
+    speaks() { [ "$1 $2" = '127.0.0.1 new' ] && [ -e "$Here/running" ]; }
+    unsupervise() { rm -f "$Here/running"; }
+    supervise() { touch "$Here/running"; }`;
+  const member = (
+    data = 'mkdir -p data/member/wal; touch data/member/wal/0.wal; echo keys >data/member/db; echo old >data/holdfast',
+  ) =>
+    aNode(
+      'etcd',
+      `mkdir data; touch running; echo "DataDir=$PWD/data Address=10.0.0.1 Members='10.0.0.1 10.0.0.2'" >holdfast-etcd; ${data}`,
+      STUBS,
+    );
+  const STATE = 'cat cluster data/holdfast data/member/db; ls data | sed "s/-2.*//"';
+  const UNCHANGED = 'old\nold\nkeys\nholdfast\nmember';
+
+  it('recovers with a server that needs 25 minutes for each start', () => {
+    const node = member();
+    expect(node.run('recover', `Start=${25 * MINUTE}`)).toMatchObject({ status: 0 });
+    expect(node.sh(`${STATE}; cat data/member.lost-*/db`)).toBe(
+      'new\nnew\nkeys\nholdfast\nmember\nmember.lost\nkeys',
+    );
+  });
+
+  it('restores with a server that needs 50 minutes to start', () => {
+    const node = member(':');
+    expect(node.run('restore', `Start=${50 * MINUTE}`)).toMatchObject({ status: 0 });
+    expect(node.sh(STATE)).toBe('new\nnew\nbackup\nholdfast\nmember\nrestored');
+  });
+
+  const ON_NEW_DATA = '[ -e "$DataDir/recovering/new" -o ! -e "$DataDir/holdfast" ]';
+  it.each([
+    ['never serves', 'Start=9999', 'ran out of time', 55],
+    [
+      'exits on the new data',
+      `meanwhile() { ! ${ON_NEW_DATA} || { kill $etcd; wait $etcd; Start=9999; }; }`,
+      'holdfast.log',
+      0,
+    ],
+    ['may not write its ID', 'put_parameter() { false; }', 'cannot write /kv/cluster', 0],
+    [
+      'fills the volume',
+      'etcdutl() { [ "$3" = --help ] || { echo "write: no space left on device"; false; }; }',
+      'VolumeSize',
+      0,
+    ],
+    [
+      'cannot move the new data',
+      'mv() { [[ $1 != */new/holdfast ]] && command mv "$@"; }',
+      'holdfast.log',
+      0,
+    ],
+    [
+      'starts after the other members have regained their quorum',
+      'speaks() { [ "$1 $2" = "10.0.0.2 old" ] && [ ! -e "$Here/running" ]; }',
+      '10.0.0.2 has regained the quorum',
+      0,
+    ],
+  ])('starts again from its old data if etcd %s', (_, stubs, reason, minutes) => {
+    const node = member();
+    expect(node.run('recover', stubs)).toMatchObject({ status: 1, stderr: expect.stringContaining(reason) });
+    expect([node.sh(STATE), node.sh('ls running'), node.minutes()]).toEqual([UNCHANGED, 'running', minutes]);
+  });
+
+  it('keeps its data and mark in place if the command is killed, and recovers at the next attempt', () => {
+    const node = member();
+    const killed = node.run('recover', `meanwhile() { ! ${ON_NEW_DATA} || kill -KILL $etcd $$; }`);
+    expect([killed.status, node.sh(STATE)]).toEqual([null, `${UNCHANGED}\nrecovering`]);
+    expect([node.notes(), node.run('recover').status]).toEqual(['', 0]);
+  });
+
+  it('switches if the ID was written, although no write was answered', () => {
+    const node = member();
+    const stubs = `put_parameter() { echo "$2" >"$Here/cluster"; false; }
+      lookup() { ((SECONDS == 0 || SECONDS > 600)) && cat "$Here/cluster"; }`;
+    expect(node.run('recover', stubs).status).toBe(0);
+    expect(node.sh(STATE)).toMatch(/^new\nnew\nkeys/);
+  });
+
+  it('refuses a second recovery while the first runs', () => {
+    const node = member();
+    expect(node.run('recover', node.during('recover')).status).toBe(0);
+    expect(node.sh('cat meanwhile')).toContain('still running');
+  });
+
+  it.each([
+    ['recover', undefined],
+    ['restore', ':'],
+  ])('tells the health check while it runs %s, and no longer', (name, data) => {
+    const node = member(data);
+    node.run(name, node.during());
+    expect([node.sh('cat meanwhile'), node.notes()]).toEqual([`holdfast: restoring ${55 * MINUTE}`, '']);
+  });
+
+  it.each([
+    ['its file system has grown', 'echo 2000 >size'],
+    ['a day has passed', 'touch -d "25 hours ago" holdfast-restore.full'],
+  ])('reports a download that has filled the volume, until %s', (_, end) => {
+    const node = member(':');
+    const { stderr } = node.run('restore', 'download() { echo 0 >"$Here/free"; return 23; }');
+    expect(stderr).toMatch(/ran out of space on \/data: raise the VolumeSize/);
+    expect([node.sh('ls data'), node.notes()]).toEqual(['', 'holdfast: disk too-small /data']);
+    node.sh(end);
+    expect(node.notes()).toBe('');
+  });
+
+  it('does not blame the disk for an earlier line of the log', () => {
+    const node = member('echo "No space left on device" >holdfast.log');
+    expect(node.run('restore', 'download() { false; }').stderr).toContain('lacks access');
+    expect(node.notes()).toBe('');
+  });
+});
+
+describe('ZooKeeper', () => {
+  const STUBS = `
+    Start=0
+    meanwhile() { :; }
+    is_member() { :; }; stop_server() { :; }; server_pid() { echo $$; }; nodes() { echo 5; }; serves() { false; }
+    start_server() { Since=$SECONDS; }
+    servers() { [ -n "\${Since:-}" ] && { meanwhile; ((SECONDS - Since >= Start)); } && echo '1 10.0.0.1 participant'; }
+    download() { mkdir "$Here/version-2" && touch "$Here/version-2/snapshot.100000000" && tar -czf "$1" -C "$Here" version-2; }`;
+  const server = () =>
+    aNode(
+      'zookeeper',
+      `mkdir -p holdfast/zookeeper data/version-2; echo 1 >data/version-2/acceptedEpoch; cd holdfast/zookeeper
+      echo "dataDir=$Here/data" >zoo.cfg; echo 1 >myid; echo old >cluster`,
+      STUBS,
+    );
+  /** A successor sets the data aside unless these two IDs are equal. */
+  const IDS = 'cat cluster holdfast/zookeeper/cluster';
+
+  it.each([
+    ['recover', ''],
+    ['restore', 'serves() { :; }'],
+  ])('runs %s with a server that needs 50 minutes to start, and tells the health check', (name, stubs) => {
+    const node = server();
+    expect(node.run(name, `${node.during()}; Start=${50 * MINUTE}; ${stubs}`).status).toBe(0);
+    expect(node.sh(IDS)).toMatch(/^([0-9a-f]{16})\n\1$/);
+    expect(node.sh('cat meanwhile')).toContain('holdfast: restoring');
+  });
+
+  it.each([
+    ['never serves', 'Start=9999', 55],
+    ['keeps exiting', 'Start=9999; server_pid() { :; }', 0],
+    ['may not write its ID', 'put_parameter() { false; }', 0],
+  ])("keeps the group's ID on its volume if the server %s", (_, stubs, minutes) => {
+    const node = server();
+    expect([node.run('recover', stubs).status, node.sh(IDS), node.minutes()]).toEqual([
+      1,
+      'old\nold',
+      minutes,
+    ]);
+  });
+
+  it('refuses a second recovery while the first runs', () => {
+    const node = server();
+    expect(node.run('recover', node.during('recover')).status).toBe(0);
+    expect(node.sh('cat meanwhile')).toContain('still running');
+  });
+
+  it('reports a restore that runs out of space', () => {
+    const node = server();
+    const stubs = 'serves() { :; }; download() { echo "tar: No space left on device"; false; }';
+    expect(node.run('restore', stubs).stderr).toContain('VolumeSize');
+    expect(node.notes()).toBe('holdfast: disk too-small /data');
+  });
+});
+
+describe('Galera', () => {
+  const STUBS = `
+    Start=0
+    meanwhile() { :; }
+    is_primary() { false; }; stop() { :; }; start() { Since=$SECONDS; }; pgrep() { echo $$; }; status() { echo old; }
+    is_synced() { [ -n "\${Since:-}" ] && { meanwhile; ((SECONDS - Since >= Start)); }; }
+    sql() { false; }`;
+  const member = () => aNode('mysql', 'mkdir mysql holdfast', STUBS);
+
+  it('recovers with a server that needs 50 minutes to start, and tells the health check', () => {
+    const node = member();
+    expect(node.run('recover', `${node.during()}; Start=${50 * MINUTE}`).status).toBe(0);
+    expect(node.sh('cat meanwhile')).toContain('holdfast: restoring');
+  });
+
+  it("lifts the unit's own limit on a start, only during the recovery", () => {
+    const node = member();
+    node.sh('mkdir -p systemd/system');
+    node.run('recover', 'start() { Since=$SECONDS; cat "$Here"/systemd/system/*/* >"$Here/limit"; }');
+    expect(node.sh('cat limit; ls systemd/system/*')).toBe('[Service]\nTimeoutStartSec=3280');
+  });
+
+  it.each([
+    ['never serves', 'Start=9999', 55],
+    ['has exited', 'Start=9999; pgrep() { :; }', 0],
+  ])('ends a recovery whose server %s', (_, stubs, minutes) => {
+    const node = member();
+    expect([node.run('recover', stubs).status, node.minutes()]).toEqual([1, minutes]);
+  });
+
+  it('refuses a second recovery while the first runs', () => {
+    const node = member();
+    expect(node.run('recover', node.during('recover')).status).toBe(0);
+    expect(node.sh('cat meanwhile')).toContain('still running');
+  });
+
+  const RESTORES = `
+    is_synced() { :; }; tables() { echo 0; }; sql() { echo 0; }; mariadb-dump() { :; }
+    download() { tar -czf "$1" -T /dev/null; }
+    mariadbd() { touch "$Here/started"; exec sleep 600; }
+    flock() { [ $1 != 9 ] || until [ -e "$Here/started" ]; do command sleep 0.01; done; }
+    mariadb() { [[ $* != *schemata* ]] || echo t; ((SECONDS >= Start)); }`;
+
+  it('restores from a temporary server that needs 50 minutes to start', () => {
+    expect(member().run('restore', `${RESTORES}; Start=${50 * MINUTE}`)).toMatchObject({ status: 0 });
+  });
+
+  it('reports a load that runs out of space', () => {
+    const node = member();
+    const load = `mariadb() { [[ $* != *schemata* ]] || echo t; [[ $* != *--binary-mode* ]] || { echo "ERROR 1114: The table 'a' is full" >&2; false; }; }`;
+    expect(node.run('restore', `${RESTORES}; ${load}`).stderr).toMatch(/drop the databases.*VolumeSize/);
+    expect(node.notes()).toBe('holdfast: disk too-small /data');
+  });
+});
