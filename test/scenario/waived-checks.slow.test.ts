@@ -40,6 +40,104 @@ const shown = async (world: World, id: string) => (await world.view(ID)).Instanc
 const minutesOld = (world: World, id: string) =>
   (world.now() - (world.books.get(id)?.launchedAt ?? 0)) / 60_000;
 
+/** Nothing listens on port 81 of any instance. */
+const closePort81 = (world: World) => {
+  const nodes = world.software();
+  world.cloud.ssm.useNodes({
+    managed: nodes.managed,
+    runOnNode: async (...call) => {
+      const answer = await nodes.runOnNode(...call);
+      const stdout = 'check fails 9 connection refused\nend 1\n';
+      return JSON.stringify(call).includes('"81"') ? { ...answer, stdout } : answer;
+    },
+  });
+};
+
+describe('a member whose check is waived', () => {
+  /** A release changes the check, and replaces no member yet. */
+  const waived = async (world: World, { properties: more, ...given }: Pet = {}) => {
+    const properties = { Updating: { Strategy: 'opportunistic' }, ...more };
+    const ids = await start(world, pet({ ...given, properties }));
+    closePort81(world);
+    await world.commit(pet({ ...given, properties, run: NEW_IMAGE, port: 81 }));
+    await world.advance(240);
+    expect(await shown(world, ids[0])).toMatchObject({ Health: 'healthy', CheckWaived: true });
+    return ids;
+  };
+
+  const failHost = async (world: World, id: string) => {
+    world.software().cutOff(id);
+    world.others.impair(id, 'system');
+    await world.advance(120);
+    expect((await shown(world, id))?.Health).toBe('unhealthy');
+  };
+
+  const passesIn = async (world: World, seconds: number) => {
+    const { fence } = await world.record(ID);
+    await world.advance(seconds);
+    return (await world.record(ID)).fence - fence;
+  };
+
+  story('is replaced when its host fails', async (world) => {
+    const [id] = await waived(world);
+    expect(await passesIn(world, 300)).toBe(0);
+    await failHost(world, id);
+    await world.until('its termination', () => !idsOf(world).includes(id), 660);
+  });
+
+  story('is replaced when its host fails, if it was adopted', async (world) => {
+    const id = world.others.launchForeign({
+      tags: { 'infrakit.group': ID, 'infrakit.config.hash': 'old', 'infrakit.logical_id': 'a' },
+    });
+    await world.advance(200);
+    closePort81(world);
+    await world.commit(pets(ID, ['a'], { flavor: { HealthCheck: { HTTP: { Port: 81 } } } }));
+    await world.advance(660);
+    expect(await shown(world, id)).toMatchObject({ Health: 'healthy', CheckWaived: true });
+    await failHost(world, id);
+    await world.until('its termination', () => !idsOf(world).includes(id), 660);
+  });
+
+  story('is found unhealthy beside a member that is in standby', async (world) => {
+    const [id, other] = await waived(world, { names: ['a', 'b'] });
+    const { exitCode, err } = await holdfast(world, `group standby ${ID} ${other} --for 2h --reason audit`);
+    expect(exitCode, err).toBe(0);
+    await world.advance(180);
+    expect(await healthyCount(world)).toBe(1);
+    await failHost(world, id);
+  });
+
+  story(
+    'costs no pass while its failure is on record, and is healthy when its host recovers',
+    async (world) => {
+      const [id] = await waived(world, { properties: { Repair: { UnhealthyTimeout: '30m' } } });
+      await failHost(world, id);
+      await world.advance(120);
+      expect(await passesIn(world, 240)).toBe(0);
+      world.others.heal(id);
+      await world.advance(120);
+      expect((await shown(world, id))?.Health).toBe('healthy');
+    },
+  );
+
+  story('is announced by the plan of a commit that changes the check and replaces members', async (world) => {
+    await start(world, pet());
+    const planOf = async (spec: ReturnType<typeof pet>) =>
+      (await holdfast(world, 'group commit - --pretend', { stdin: JSON.stringify(spec) })).out.replace(
+        /\s+/g,
+        ' ',
+      );
+    const line =
+      "Until they are replaced, members that fail the new check are judged only by EC2's status checks";
+    expect(await planOf(pet({ run: NEW_IMAGE, port: 81 }))).toContain(line);
+    for (const change of [{ run: NEW_IMAGE }, { port: 81 }]) {
+      const plan = await planOf(pet(change));
+      expect(plan).toMatch(/ImageId|HealthCheck/);
+      expect(plan).not.toContain(line);
+    }
+  });
+});
+
 describe('a fallback', () => {
   const fallbackOf = async (world: World, first: string) => {
     const find = () => world.members(ID).find((it) => it.id !== first && !isRelease(it))?.id;
