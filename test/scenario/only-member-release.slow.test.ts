@@ -82,8 +82,9 @@ for (const [name, spec] of Object.entries({ etcd, postgres }))
       expect([world.members(GROUP).map(({ id }) => id), isUp(world)]).toEqual([silent, true]);
       const { out } = await holdfast(world, 'status');
       expect(out.replace(/\s+/g, ' ')).toMatch(
-        new RegExp(`terminate ${silent[0]};.* only if no server is running`),
+        new RegExp(`terminate ${silent[0]};.* only if a short outage is acceptable`),
       );
+      expect(out).not.toContain('reboot');
       silent.forEach(world.others.terminate);
       await world.settle(GROUP, 900);
       expect([world.members(GROUP).some(isRelease), isUp(world)]).toEqual([false, true]);
