@@ -26,6 +26,7 @@ import { measureRoll } from './measure-roll.js';
 import { measureScaling } from './measure-scaling.js';
 import { measureSpot } from './measure-spot.js';
 import { measureSweep } from './measure-sweep.js';
+import { measureVolumes } from './measure-volumes.js';
 import { measureWarm } from './measure-warm.js';
 import { measureZone } from './measure-zone.js';
 import { countsOf, withCounts, withQuotedRows } from './published-counts.js';
@@ -33,6 +34,7 @@ import { asJson, markdown, plainText, type Report } from './render-figures.js';
 
 const MEASUREMENTS: readonly Measurement[] = [
   measurePets,
+  measureVolumes,
   measureConverge,
   measureHeal,
   measureSpot,
