@@ -17,6 +17,10 @@ const COSTS: readonly Cost[] = [
 
 const FULL_COSTS: readonly Cost[] = [
   { what: 'five instances for an hour and three quarters more', usd: 8.75 * INSTANCE_HOUR },
+  {
+    what: 'a pet whose volume grows, for a quarter of an hour',
+    usd: 0.25 * (INSTANCE_HOUR + (2 * 0.08) / 730),
+  },
   { what: 'a StatefulGroup of four for half an hour', usd: 2 * (INSTANCE_HOUR + 0.08 / 730) },
   { what: 'a load balancer for five hours', usd: 5 * 0.0225 },
   // A t3.small costs $0.0208 an hour. A NAT gateway costs $0.045 for each hour begun and for each GB, and its address $0.005.

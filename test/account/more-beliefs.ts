@@ -9,6 +9,7 @@ import {
 } from './look-back.js';
 import { PRODUCTION_BELIEFS } from './production.js';
 import { PROTECTION_BELIEF } from './protection.js';
+import { GROWTH_BELIEFS } from './volume-growth.js';
 
 /** What only `--full` can see, in the order of its life. */
 export const MORE_BELIEFS: readonly Belief[] = [
@@ -28,6 +29,7 @@ export const MORE_BELIEFS: readonly Belief[] = [
     expected: { is: 0 },
     seen: ({ answers }) => answers.instancesAfterCancel,
   },
+  ...GROWTH_BELIEFS,
   {
     name: 'target group',
     says: 'an instance is healthy in a target group within six minutes after its group was committed',

@@ -25,13 +25,14 @@ import { watchStackOf } from './names.js';
 import { ask } from './questions.js';
 import { outputOf } from './stacks.js';
 import { startExperiment } from './start-experiment.js';
+import { GROWING, playGrowth } from './volume-growth.js';
 
 const BEFORE_APP = 'node --import tsx test/account/before-app.ts';
 const REGISTRY = 'registry';
 /** An experiment takes a minute to begin, and EC2 waits for two. */
 const LONGEST_INTERRUPTION_MS = 600_000;
 
-/** What `--full` adds: a load balancer, Spot, an ensemble, then the release before and this one again, while the group of the life goes on. */
+/** What `--full` adds: a growing volume, a load balancer, Spot, an ensemble, then the release before and this one again, while the group of the life goes on. */
 export async function playMore(life: Life): Promise<void> {
   const { clients, plane, stack, trail } = life;
   const committed: string[] = [];
@@ -41,6 +42,7 @@ export async function playMore(life: Life): Promise<void> {
     committed.push(group);
     await destroy(life, group);
   };
+  await part(GROWING, async () => playGrowth(life, (await placeOf(life, 1)).subnet));
   const targets =
     isDeployed(trail, 'balancer') &&
     (await outputOf(clients.cloudformation, watchStackOf(stack), 'TargetGroup'));

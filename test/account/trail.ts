@@ -9,6 +9,8 @@ export const STEPS = [
   'roll',
   'scale',
   'idle',
+  'growing pet',
+  'filled volume',
   'balanced',
   'balanced loss',
   'spot',
