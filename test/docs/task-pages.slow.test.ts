@@ -281,7 +281,13 @@ const TASKS: Readonly<Record<string, Task>> = {
     },
   },
   'volumes.md': {
-    check: async ({ running, events }) => {
+    check: async ({ running, events, step }) => {
+      expect(
+        step(/^volume ls/)
+          .out.match(/\d+ GiB/g)
+          ?.sort(),
+      ).toEqual(['100 GiB', '178 GiB']);
+      expect(step(/^group events/).out).toContain('volume.changed');
       expect(running('journal')).toHaveLength(2);
       expect(ids(running('journal'))).not.toEqual(ids(running('journal', /^group commit/)));
       expect((await events('journal')).filter((name) => name === 'volume.created')).toHaveLength(2);

@@ -1,9 +1,11 @@
 import { ModifyVolumeCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
+import { MAX_NEARLY_FULL } from '../../lib/core/member/disk-fault.js';
 import { holdfast } from '../advice/operator.js';
 import { refusing } from '../advice/story.js';
 import { completed } from '../support/completed.js';
+import { releasedCode } from '../support/released.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf, told } from '../support/scenario/scenario-clusters.js';
 import { converge, destroy } from '../support/scenario/scenario-destroys.js';
@@ -345,3 +347,44 @@ describe('a group whose volumes have grown', () => {
       },
     );
 });
+
+describe('release 0.11.0', () => {
+  const repairs = async (world: World): Promise<boolean> => {
+    world.others.terminate(holder(world));
+    await world.advance(6 * MINUTES);
+    return world.members(ID).length === 1;
+  };
+
+  story('repairs a grown pet once the key is removed', spec('vanilla', GROWING, ALONE), async (world) => {
+    await fill(world);
+    await converge(world, spec('vanilla', FIXED, ALONE));
+    world.plane.deploy(await releasedCode('0.11.0'));
+    expect([await repairs(world), sizes(world)]).toEqual([true, [34]]);
+  });
+
+  story(
+    'lists a destroyed group that had the key, and raises no alarm',
+    spec('vanilla', GROWING, ALONE),
+    async (world) => {
+      await destroy(world, ID);
+      world.plane.deploy(await releasedCode('0.11.0'));
+      await world.advance(20 * MINUTES);
+      expect([(await holdfast(world, 'status')).exitCode, firingAlarms(world)]).toEqual([0, []]);
+    },
+  );
+});
+
+const MANY = Array.from({ length: MAX_NEARLY_FULL + 1 }, (_, index) => `pet-${index}`);
+
+story(
+  'a volume grows while the status has no room to name another nearly full disk',
+  spec('vanilla', GROWING, { ids: MANY }),
+  async (world) => {
+    const [last = '', ...others] = idsOf(world, ID);
+    for (const id of others) world.software().setDisk(id, 'nearly-full', { grows: false });
+    await world.advance(14 * MINUTES);
+    world.software().setDisk(last, 'nearly-full');
+    await world.advance(4 * MINUTES);
+    expect(sizes(world)).toEqual(MANY.map(() => 34));
+  },
+);
