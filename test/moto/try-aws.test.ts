@@ -27,6 +27,7 @@ const OF_ALARMS = new Set(['SweepMissing', 'other alarms']);
 const OF_MODELS = [
   ...FILE_BELIEFS.map(({ name }) => ({ name, seen: 'no answer' })),
   { name: 'shutdown of a dead kernel', seen: 'no panic' },
+  { name: 'volume that grows by itself', seen: 'no answer' },
   { name: 'key from a client', seen: 'not read back' },
   { name: 'row from a client', seen: 'not read back' },
   { name: 'pages of the archive', seen: 'not listed' },
