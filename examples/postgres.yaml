@@ -31,7 +31,8 @@ groups:
             IamInstanceProfile: { Name: node-postgres-member }
           Subnets: [subnet-1, subnet-2, subnet-3]
           Volumes:
-            data: { Mount: /data, Ebs: { VolumeSize: 20, Encrypted: true } }
+            # It grows by itself. Before a restore, set VolumeSize to what `holdfast volume ls` shows.
+            data: { Mount: /data, Ebs: { VolumeSize: 20, MaxVolumeSize: 1000, Encrypted: true } }
       Flavor:
         Plugin: postgres
         Properties:

@@ -83,11 +83,19 @@ const TASKS: Readonly<Record<string, Task>> = {
     check: ({ running, step }) => {
       expect(step(/^flavor healthy/).out.match(/healthy +(?:leader|replica)/g)).toHaveLength(3);
       expect(step(/^flavor healthy/).out).toContain(' synchronous ');
+      expect(step(/^group events/).out).toContain('cluster.leader-changed');
       expect(running('postgres')).toHaveLength(3);
     },
   },
   'postgres-restore.md': {
-    check: ({ running, step }) => {
+    prepare: ({ paste }) =>
+      paste(`npx holdfast group commit examples/postgres.yaml --wait
+npx holdfast cloud fill --any postgres
+until npx holdfast volume ls postgres | grep '36 GiB'; do sleep 10; done
+`),
+    check: ({ running, step, plane }) => {
+      const restored = plane.cloud.ec2.volumes().filter(({ tags }) => tags['holdfast.volume'] !== 'data');
+      expect(restored.map(({ sizeGib }) => sizeGib)).toEqual([36, 36, 36, 36]);
       expect(step(/^group describe postgres-drill$/).out).toContain('restored from the archive');
       expect(running('postgres-drill')).toEqual([]);
       expect(step(/^group describe postgres$/).out).toMatch(/restorable from .* up to /);
