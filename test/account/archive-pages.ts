@@ -11,7 +11,7 @@ const LISTED = 'lists a second page';
 
 /** Returns a script for a member of PostgreSQL that prints how many pages of its archive it has listed. Systems Manager starts `sh`. */
 export const archivePagesScript = (): string =>
-  `bash <<'HOLDFAST_PAGES'\n${documentScript(import.meta.url, './archive-pages.sh')()}\nHOLDFAST_PAGES`;
+  `bash <<'END_OF_SCRIPT'\n${documentScript(import.meta.url, './archive-pages.sh')()}\nEND_OF_SCRIPT`;
 
 /** Returns the answer for the output of that script. A refused page ends the listing with curl's error. */
 export const archivePagesAnswer = ({ stdout, stderr }: { stdout: string; stderr: string }): string =>
