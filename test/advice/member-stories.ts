@@ -288,7 +288,7 @@ export const MEMBER_STORIES: Stories<MemberCause> = {
         const instance = () => world.cloud.clients('user').ec2.send(command);
         return { account: { instance }, mayLoseData: () => true };
       },
-      shows: /10.0.1.20 gets no new instance until.* --force --skip-os-shutdown/,
+      shows: /10.0.1.20 gets no new instance until.* force the termination .* skip its shutdown/,
       event: 'instance.hanging',
       steps: ['account instance'],
     },

@@ -3,7 +3,7 @@ import type { Json } from '../../lib/core/base/json.js';
 import { holdfast } from '../advice/operator.js';
 import { leaderGroup } from '../support/leader-group.js';
 import { scenario } from '../support/scenario/scenario.js';
-import { cattle, pets } from '../support/scenario/scenario-specs.js';
+import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 type Keys = Readonly<Record<string, Json>>;
@@ -58,7 +58,7 @@ describe('the plan of a commit', () => {
   );
 });
 
-describe('status, when new instances fail only their target group,', () => {
+describe('status, when instances fail only their target group,', () => {
   const STEP = /answer the health check of target group front with 40\d/;
   const stepsAfter = async (world: World, minutes: number) => {
     await world.advance(minutes * 60);
@@ -97,6 +97,22 @@ describe('status, when new instances fail only their target group,', () => {
       OPTIONS,
     );
   }
+
+  scenario(
+    'names that check first, and loses no member, if the target group is added to a cluster',
+    async (world) => {
+      const { arn, answer } = setUp(world);
+      const etcd = (instance = {}) => pets(ID, PET_ADDRESSES, { plugin: 'etcd', instance });
+      await world.commit(etcd());
+      await world.settle(ID);
+      const before = world.members(ID).map(({ id }) => id);
+      await world.commit(etcd({ TargetGroupARNs: [arn] }));
+      expect((await stepsAfter(world, 12))[0]).toMatch(STEP);
+      await heals(world, answer);
+      expect(world.members(ID).map(({ id }) => id)).toEqual(before);
+    },
+    OPTIONS,
+  );
 
   scenario(
     'offers the rollback of a release before that check',

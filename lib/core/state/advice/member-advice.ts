@@ -24,6 +24,7 @@ import {
   unhealthy,
   wait,
 } from './step.js';
+import { fixTargetCheck } from './target-advice.js';
 
 const fixCommonCause = change(
   'dependency',
@@ -71,9 +72,10 @@ const rollBackKept = (it: Incident) => {
 };
 
 export const MEMBER_ADVICE: Advice<MemberCause> = {
-  'members-failing': (it) => [checkMembers(it), fixCommonCause],
+  'members-failing': (it) => [fixTargetCheck(it), checkMembers(it), fixCommonCause],
   // `retryAt`: stand-ins work, and the next repair passes the breaker then.
   'many-failures': (it) => [
+    !it.canRollBack && fixTargetCheck(it),
     unhealthy(it),
     it.kept?.breaker === undefined && rollBack(it),
     it.retryAt !== undefined &&
@@ -245,7 +247,7 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     const force = risking(
       change(
         'instance',
-        `force the termination of ${it.instance}${skips ? '; a Xen type needs the command without its last option' : ''}`,
+        `force the termination of ${it.instance}${skips ? ', and skip its shutdown unless it has a Xen type, which refuses that' : ''}`,
         ec2(
           it,
           `terminate-instances --instance-ids ${it.instance} --force${skips ? ' --skip-os-shutdown' : ''}`,
