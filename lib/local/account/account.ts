@@ -59,10 +59,21 @@ const KINDS: Readonly<Record<string, Kind>> = {
     ),
   },
   subnets: {
-    fields: ['zone', 'cidr', 'vpc'],
-    list: ({ ec2 }) => ec2.world().subnets.map(({ id, zone, cidr, vpc }) => thing(id, { zone, cidr, vpc })),
-    add: toWorld((world, id, { zone, cidr, vpc }) =>
-      withPlace(world, { id, ...(zone && { zone }), ...(cidr && { cidr }), ...(vpc && { vpc }) }),
+    fields: ['zone', 'cidr', 'vpc', 'owner'],
+    list: ({ ec2 }) =>
+      ec2
+        .world()
+        .subnets.map(({ id, zone, cidr, vpc, owner }) =>
+          thing(id, { zone, cidr, vpc, ...(owner && { owner }) }),
+        ),
+    add: toWorld((world, id, { zone, cidr, vpc, owner }) =>
+      withPlace(world, {
+        id,
+        ...(zone && { zone }),
+        ...(cidr && { cidr }),
+        ...(vpc && { vpc }),
+        ...(owner && { owner }),
+      }),
     ),
   },
   zones: {
@@ -83,14 +94,20 @@ const KINDS: Readonly<Record<string, Kind>> = {
     ),
   },
   'network-interfaces': {
-    fields: ['subnet', 'address', 'public-ip'],
+    fields: ['subnet', 'address', 'public-ip', 'security-group'],
     list: ({ ec2 }) =>
-      (ec2.world().interfaces ?? []).map(({ id, subnet, address, publicIp }) =>
-        thing(id, { subnet, address, ...(publicIp && { 'public-ip': publicIp }) }),
+      (ec2.world().interfaces ?? []).map(({ id, subnet, address, publicIp, securityGroups }) =>
+        thing(id, {
+          subnet,
+          address,
+          ...(publicIp && { 'public-ip': publicIp }),
+          ...(securityGroups && { 'security-group': securityGroups.join() }),
+        }),
       ),
-    add: toWorld((world, id, { subnet, address, 'public-ip': publicIp }) =>
+    add: toWorld((world, id, { subnet, address, 'public-ip': publicIp, 'security-group': group }) =>
       withInterface(world, {
         id,
+        ...(group && { securityGroups: [group] }),
         ...(subnet && { subnet }),
         ...(address && { address }),
         ...(publicIp && { publicIp }),
@@ -183,6 +200,8 @@ const FORMS: Readonly<Record<string, readonly [form: RegExp, such: string]>> = {
   max: [/^\d{1,3}$/, 'a number of instances'],
   cpu: [/^[1-9]\d?$/, 'per cent, such as 60'],
   subnet: [/^subnet-\w+$/, 'a subnet, such as subnet-0abc'],
+  owner: [/^\d{12}$/, 'the ID of the account that shares the subnet, such as 210987654321'],
+  'security-group': [/^sg-\w+$/, 'a security group, such as sg-0abc'],
   volume: [/^vol-\w+$/, 'a volume, such as vol-0abc'],
   address: [IPV4, 'an address, such as 10.0.1.10'],
   'public-ip': [IPV4, 'an address, such as 203.0.113.10'],

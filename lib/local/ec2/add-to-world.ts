@@ -64,7 +64,7 @@ export const withPlace = (world: World, subnet: Known<SubnetPlace>): World => {
   const cidr = subnet.cidr ?? before?.cidr ?? freeRange(world, vpc);
   const zone = subnet.zone ?? before?.zone ?? emptiestZone(world);
   const grown = withVpc(withZone(world, zone), vpc, cidr);
-  const { defaultForZone = before?.defaultForZone ?? false, madeUpFor } = subnet;
+  const { defaultForZone = before?.defaultForZone ?? false, owner = before?.owner, madeUpFor } = subnet;
   return {
     ...grown,
     subnets: put(grown.subnets, {
@@ -73,6 +73,7 @@ export const withPlace = (world: World, subnet: Known<SubnetPlace>): World => {
       zone,
       cidr,
       defaultForZone,
+      ...(owner === undefined ? {} : { owner }),
       ...(madeUpFor === undefined ? {} : { madeUpFor }),
     }),
   };

@@ -65,13 +65,14 @@ const shapes = (world: World, state: Ec2State): readonly NetworkInterface[] => {
       InterfaceType: 'interface',
     };
   };
-  const made = interfaces.map(({ id, subnet, address, publicIp }): NetworkInterface => {
+  const made = interfaces.map(({ id, subnet, address, publicIp, securityGroups = [] }): NetworkInterface => {
     const holder = holderOf(state, id);
     return {
       ...inPlace(subnet),
       NetworkInterfaceId: id,
       PrivateIpAddress: address,
       MacAddress: macOf(id),
+      Groups: securityGroups.map((GroupId) => ({ GroupId })),
       Status: holder === undefined ? 'available' : 'in-use',
       ...(holder === undefined
         ? {}

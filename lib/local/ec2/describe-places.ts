@@ -69,7 +69,7 @@ export const describeSubnets =
         AvailableIpAddressCount: state.addresses.free(subnet.id, rangeOf(subnet.cidr)),
         DefaultForAz: subnet.defaultForZone,
         ...(subnet.outpost && { OutpostArn: subnet.outpost }),
-        OwnerId: account,
+        OwnerId: subnet.owner ?? account,
         State: 'available',
         Tags: [],
       })),

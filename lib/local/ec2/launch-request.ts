@@ -76,6 +76,8 @@ export async function launchPlan(context: Ec2Context, given: RunInstancesRequest
     throw refusal('InvalidKeyPair.NotFound', `The key pair '${input.KeyName}' does not exist`);
   }
   checkProfile(world, input);
+  const securityGroups = findGroups(world, network.groups, input.SecurityGroups, subnets[0]?.vpc);
+  if (onInterface === undefined) checkSharedSubnet(subnets[0], securityGroups);
   const tags = tagsByResource(input.TagSpecifications);
   // EC2 User Guide, "Launch EC2 instances using a launch template".
   const templateTags = base && {
@@ -93,7 +95,7 @@ export async function launchPlan(context: Ec2Context, given: RunInstancesRequest
     scope,
     ...(address === undefined ? {} : { address }),
     ...(onInterface === undefined ? {} : { onInterface }),
-    securityGroups: findGroups(world, network.groups, input.SecurityGroups, subnets[0]?.vpc),
+    securityGroups,
     tags: { ...tags, instance: { ...tags.instance, ...templateTags } },
   };
 }
@@ -193,7 +195,7 @@ function onInterface(
       'You cannot specify tags for network interfaces if there are no network interfaces being created by the request.',
     );
   }
-  return { subnet: found.subnet, address: undefined, groups: undefined, onInterface: found };
+  return { subnet: found.subnet, address: undefined, groups: found.securityGroups, onInterface: found };
 }
 
 /** EC2 Developer Guide, "RunInstances idempotency": a subnet names its zone. */
@@ -280,6 +282,15 @@ function checkProfile(world: World, { IamInstanceProfile: profile }: RunInstance
       `Invalid IAM Instance Profile ${field === 'arn' ? 'ARN' : 'name'}`,
     );
   }
+}
+
+/** The message is that of aws/containers-roadmap issue 1602. The code is an assumption, so nothing may depend on it. */
+function checkSharedSubnet(subnet: SubnetPlace | undefined, groups: LaunchPlan['securityGroups']): void {
+  if (subnet?.owner !== undefined && groups.some(({ name }) => name === 'default'))
+    throw refusal(
+      'InvalidGroup.NotFound',
+      `You do not have access to a default security group in VPC ${subnet.vpc}`,
+    );
 }
 
 function findGroups(

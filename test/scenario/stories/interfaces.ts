@@ -1,10 +1,11 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
+import { addThing } from '../../../lib/local/account/account.js';
 import { withInterface } from '../../../lib/local/ec2/add-to-world.js';
 import { scenario } from '../../support/scenario/scenario.js';
 import { ALIAS, age, publish } from '../../support/scenario/scenario-images.js';
-import { PET_ADDRESSES } from '../../support/scenario/scenario-specs.js';
+import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import { OWN_INTERFACES } from '../../support/scenario/scenario-template.js';
 import type { World } from '../../support/world.js';
 import { becomes } from './refresh.js';
@@ -56,6 +57,22 @@ const issueOf = async (committing: Promise<unknown>): Promise<string> => {
 
 export const interfaces = () =>
   describe('a network interface that belongs to a pet', () => {
+    scenario(
+      'its pet can be updated in a subnet that another account shares',
+      async (world) => {
+        await addThing(world.cloud, 'subnets', 'subnet-1', { owner: '210987654321' });
+        await addThing(world.cloud, 'network-interfaces', ONE, { address: A, 'security-group': 'sg-2' });
+        const plain = pets('plain', [A.replace(/\d+$/, '77')]);
+        expect(await issueOf(world.commit(plain))).toContain('default security group');
+        for (const InstanceType of ['t3.small', 't3.medium']) {
+          await world.commit(db({ [A]: ONE }, { InstanceType }));
+          await world.settle('db');
+          expect(world.members('db')).toMatchObject([{ instanceType: InstanceType, networkInterface: ONE }]);
+        }
+      },
+      { alone: true },
+    );
+
     scenario.slow(
       'a rollback keeps the interface of a pet that was added after the release',
       async (world) => {
