@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import type { Backup } from '../../../lib/core/cluster/backup.js';
+import { backupChangeWarning } from '../../../lib/core/cluster/backup-change.js';
+
+const ALL: Backup = { everySeconds: 86_400, bucket: 'old' };
+const DAILY: Backup = { ...ALL, keep: 14 };
+const ARCHIVE: Backup = { ...DAILY, everySeconds: 300, baseSeconds: 86_400 };
+
+it.each([
+  [DAILY, { ...DAILY, keep: 1 }, /deletes older backups, .* from 14 to 1\. That is permanent unless old is/],
+  [ALL, DAILY, /from all to 14/],
+  [ARCHIVE, { ...ARCHIVE, keep: 1 }, /deletes older base backups, with their WAL/],
+  [ARCHIVE, { ...ARCHIVE, baseSeconds: 3600 }, /shorter Backup.Every deletes/],
+  [DAILY, undefined, /backups end/],
+  [DAILY, { ...DAILY, keep: 1, bucket: 'new' }, /backups to old end, and begin anew in new/],
+])('warns of the change from %j to %j', (before, after, warning) => {
+  expect(backupChangeWarning(before, after)).toMatch(warning);
+});
+
+it.each([
+  [undefined, DAILY],
+  [DAILY, DAILY],
+  [DAILY, ALL],
+  [ALL, { ...ALL, everySeconds: 3600 }],
+  [DAILY, { ...DAILY, keep: 28, everySeconds: 43_200 }],
+])('says nothing of the change from %j to %j', (before, after) => {
+  expect(backupChangeWarning(before, after)).toBeUndefined();
+});
