@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { ALLOWED_BY } from '../simulation/witnesses/exceptions.js';
 import { SERVICE_LIMITS } from '../simulation/witnesses/service-limits.js';
-import { RULES } from '../simulation/witnesses/violation.js';
 import { PROTOCOL } from './protocol-pages.js';
 
 const page = (name: string): string =>
@@ -23,8 +22,3 @@ it.each(Object.entries(SERVICE_LIMITS))(
     expect(page('../start/limits')).toContain(words);
   },
 );
-
-it('lists every rule of the simulation, and no other', () => {
-  const listed = [...page('simulation').matchAll(/^\| `(\w+)` \|/gm)].map(([, rule]) => rule);
-  expect(listed).toEqual(Object.keys(RULES));
-});

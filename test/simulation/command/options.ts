@@ -27,7 +27,7 @@ const indices = (text: string) => (text === '' ? [] : text.split(',').map(wholeN
 
 export const parseOptions = (args: readonly string[]): Options => {
   const command = new Command('npm run simulate --')
-    .description('Plays stories, and checks each against the rules of docs/internals/simulation.md.')
+    .description('Plays stories, and checks each against the rules of witnesses/violation.ts.')
     .argument('[patterns...]', 'play the named stories that match one of these regular expressions')
     .optionsGroup('Many stories:')
     .option('--seeds <count>', 'the number of random stories', wholeNumber(0, 1e6))
