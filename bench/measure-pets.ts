@@ -1,5 +1,5 @@
 import { DEFAULT_TIMING } from '../lib/local/ec2/world.js';
-import { AWS_TIMINGS } from '../test/support/aws-timings.js';
+import { AWS_TIMINGS, DEAD_MACHINE } from '../test/support/aws-timings.js';
 import { distanceText, type Figure, type Measurement } from './figure.js';
 import { CALL_MS } from './measure-fleet.js';
 import { DYNAMO_CALL_MS, EC2_CALL_MS } from './measure-rest.js';
@@ -22,7 +22,6 @@ const NEW_TARGET = BOOT + TARGET_HEALTHY_SECONDS;
 /** One canary, and then the other eleven in threes. */
 const BATCHES = 5;
 
-const TWO_MINUTES = { more: { Repair: { UnhealthyTimeout: '2m' } } };
 const PET: Shape = { kind: 'pet', size: 1, checked: true };
 const ETCD: Shape = { kind: 'etcd', size: 3 };
 const WEB: Shape = { kind: 'cattle', size: 4, balanced: true };
@@ -34,26 +33,30 @@ const balanced = {
   shape: { ...PET, balanced: true },
   best: REPLACEMENT + TARGET_HEALTHY_SECONDS,
 } as const;
-const tuned = ({ name, shape, best }: Omit<Case, 'event'>) => ({
-  name: `${name}, UnhealthyTimeout 2m`,
-  shape: { ...shape, ...TWO_MINUTES },
+const stopping = { ...pet, name: 'pet with a StopCommand', shape: { ...PET, hasStopCommand: true } } as const;
+const primary = { ...pet, name: 'PostgreSQL primary', shape: { kind: 'postgres', size: 3 } } as const;
+const tuned = ({ name, shape, best }: Omit<Case, 'event'>, UnhealthyTimeout = '2m') => ({
+  name: `${name}, UnhealthyTimeout ${UnhealthyTimeout}`,
+  shape: { ...shape, more: { Repair: { UnhealthyTimeout } } },
   best,
 });
 
 const CASES: readonly Case[] = [
   { ...pet, event: 'terminated', atMost: REPLACEMENT + 5 },
   { ...pet, event: 'host fails' },
-  { ...tuned(pet), event: 'host fails', atMost: 310 },
+  { ...tuned(pet), event: 'host fails', atMost: 580 },
+  { ...tuned(stopping, '5m'), event: 'host fails' },
   { ...pet, event: 'software dies' },
   { ...tuned(pet), event: 'software dies', atMost: 410 },
   { ...pet, event: 'downtime of a rollout' },
   { ...balanced, event: 'host fails' },
-  { ...tuned(balanced), event: 'host fails' },
+  { ...tuned(balanced), event: 'host fails', atMost: 370 },
   { ...balanced, event: 'downtime of a rollout' },
   { ...etcd, event: 'terminated', atMost: REPLACEMENT + 5 },
   { ...etcd, event: 'host fails' },
-  { ...tuned(etcd), event: 'host fails', atMost: 370 },
+  { ...tuned(etcd), event: 'host fails', atMost: 410 },
   { ...etcd, event: 'software dies' },
+  { ...tuned(primary, '5m'), event: 'host fails' },
   { name: 'etcd, 3 members', shape: ETCD, event: 'rollout', best: 3 * REPLACEMENT },
   { name: 'etcd, 5 members', shape: { ...ETCD, size: 5 }, event: 'rollout', best: 5 * REPLACEMENT },
   { name: 'web, 1 of 4', shape: WEB, event: 'software dies', best: NEW_TARGET },
@@ -72,11 +75,14 @@ const CASES: readonly Case[] = [
   },
 ];
 
-const secondsOf = async ({ shape, event }: Case): Promise<number> => {
+/** `down` is set where clients are served before the repair has ended. */
+const secondsOf = async ({ shape, event }: Case): Promise<{ seconds: number; down?: number }> => {
   const group = await startServedGroup(shape);
   try {
-    if (event === 'rollout') return (await group.roll()).seconds;
-    return event === 'downtime of a rollout' ? (await group.roll()).short : await group.fail(event);
+    if (event === 'rollout') return { seconds: (await group.roll()).seconds };
+    if (event === 'downtime of a rollout') return { seconds: (await group.roll()).short };
+    const { seconds, down } = await group.fail(event);
+    return event === 'host fails' && shape.size > 1 ? { seconds, down } : { seconds };
   } finally {
     await group.stop();
   }
@@ -90,7 +96,7 @@ export const measurePets: Measurement = {
     const figures: Figure[] = [];
     for (const one of CASES) {
       const { name, event, best, atMost } = one;
-      const value = await secondsOf(one);
+      const { seconds: value, down } = await secondsOf(one);
       const detail = distanceText(value, best);
       figures.push({
         what: `${name}: ${event}`,
@@ -99,13 +105,15 @@ export const measurePets: Measurement = {
         detail,
         ...(atMost && { limit: { atMost } }),
       });
+      if (down !== undefined)
+        figures.push({ what: `${name}: ${event}, time without service`, value: down, unit: 's' });
     }
     return {
       figures,
       notes: [
         `The limit assumes instant detection and no wait: ${DEFAULT_TIMING.shuttingDownMs / 1000} s to shut a pet down, ${DEFAULT_TIMING.bootMs / 1000} s to start an instance, ${AWS_TIMINGS.installMs / 1000} s to install, and ${TARGET_HEALTHY_SECONDS} s until a target is healthy. The limit of the twelve includes their drains.`,
-        `A call is assumed to take ${EC2_CALL_MS} ms to EC2, ${CALL_MS} ms to Systems Manager or a load balancer, and ${DYNAMO_CALL_MS} ms to DynamoDB or SQS. Each event begins 5 s after a sweep. EC2 shows a failed host at once, and does not recover it.`,
-        'Pets and etcd members have a volume, and pets a `HealthCheck`. Service is read from the simulated software and the load balancer each second. A rollout counts until it has succeeded.',
+        `A call is assumed to take ${EC2_CALL_MS} ms to EC2, ${CALL_MS} ms to Systems Manager or a load balancer, and ${DYNAMO_CALL_MS} ms to DynamoDB or SQS. Each event begins 5 s after a sweep. EC2 shows a failed host after ${DEAD_MACHINE.deadCheckMs / 1000} s, and does not recover it. It shuts one down in ${DEAD_MACHINE.deadShutdownMs / 1000} s, or ${DEAD_MACHINE.powerOffMs / 1000} s after Holdfast has cut its power.`,
+        'Pets and cluster members have a volume, and pets a `HealthCheck`. Service is read from the simulated software and the load balancer each second. A rollout counts until it has succeeded.',
       ],
     };
   },

@@ -3,18 +3,20 @@
 import type { Json } from '../lib/core/base/json.js';
 import { playDisks } from '../lib/local/models/disks.js';
 import { models } from '../lib/local/models/index.js';
-import { AWS_TIMINGS } from '../test/support/aws-timings.js';
+import { AWS_TIMINGS, DEAD_MACHINE } from '../test/support/aws-timings.js';
 import { completed } from '../test/support/completed.js';
+import { POSTGRES_KEYS } from '../test/support/postgres-group.js';
 import { CALL_MS } from './measure-fleet.js';
 import { DYNAMO_CALL_MS, EC2_CALL_MS } from './measure-rest.js';
 import { type Plane, startPlane } from './plane.js';
 import { tapClient } from './tap-client.js';
 
 export interface Shape {
-  readonly kind: 'pet' | 'etcd' | 'cattle';
+  readonly kind: 'pet' | 'etcd' | 'postgres' | 'cattle';
   readonly size: number;
   readonly balanced?: true;
   readonly checked?: true;
+  readonly hasStopCommand?: true;
   /** Further keys of the document's `Properties`. */
   readonly more?: Readonly<Record<string, Json>>;
 }
@@ -23,9 +25,9 @@ export type Failure = 'terminated' | 'host fails' | 'software dies';
 
 const ID = 'app';
 const LONGEST_SECONDS = 7_200;
-const MOUNTS = { pet: '/srv/data', etcd: '/var/lib/etcd' };
+const MOUNTS = { pet: '/srv/data', etcd: '/var/lib/etcd', postgres: '/data' };
 
-const documentOf = ({ kind, size, checked, more }: Shape, ImageId: string, arn: string | undefined) => ({
+const documentOf = ({ kind, size, more, ...keys }: Shape, ImageId: string, arn: string | undefined) => ({
   ID,
   Properties: {
     Allocation:
@@ -41,18 +43,23 @@ const documentOf = ({ kind, size, checked, more }: Shape, ImageId: string, arn: 
         ...(arn !== undefined && { TargetGroupARNs: [arn] }),
       },
     },
-    Flavor: flavorOf(kind, checked),
+    Flavor: flavorOf({ kind, ...keys }),
     ...more,
   },
 });
 
-const flavorOf = (kind: Shape['kind'], checked: Shape['checked']): Json =>
-  kind === 'etcd'
-    ? { Plugin: 'etcd', Properties: { Cluster: ID } }
-    : {
-        Plugin: 'vanilla',
-        Properties: { Init: ['#!/bin/sh', 'serve'], ...(checked && { HealthCheck: { HTTP: { Port: 80 } } }) },
-      };
+const flavorOf = ({ kind, checked, hasStopCommand }: Omit<Shape, 'size'>): Json => {
+  if (kind === 'etcd') return { Plugin: 'etcd', Properties: { Cluster: ID } };
+  if (kind === 'postgres') return { Plugin: 'postgres', Properties: POSTGRES_KEYS };
+  return {
+    Plugin: 'vanilla',
+    Properties: {
+      Init: ['#!/bin/sh', 'serve'],
+      ...(checked && { HealthCheck: { HTTP: { Port: 80 } } }),
+      ...(hasStopCommand && { StopCommand: { Command: 'stop' } }),
+    },
+  };
+};
 
 const slowDownCalls = ({ cloud, clock, principal }: Plane): void => {
   for (const name of ['sweep', 'reconcile', 'check-health', 'instance-changed', 'start-rollout'] as const) {
@@ -66,7 +73,7 @@ const slowDownCalls = ({ cloud, clock, principal }: Plane): void => {
 /** Starts the group, and returns it 5 s after a sweep, when the grace of its members is over. */
 export const startServedGroup = async (shape: Shape) => {
   const { checksMs, installMs, drainSeconds } = AWS_TIMINGS;
-  const plane = await startPlane({ callMs: CALL_MS, timing: { checksMs } });
+  const plane = await startPlane({ callMs: CALL_MS, timing: { checksMs, ...DEAD_MACHINE } });
   const { clock, cloud } = plane;
   const { ec2, elb } = cloud;
   slowDownCalls(plane);
@@ -81,13 +88,16 @@ export const startServedGroup = async (shape: Shape) => {
       elb.setTarget(arn, id, software.serves(id) ? undefined : 'HTTP 503');
     return elb.targets(arn).filter(({ state }) => state === 'healthy').length;
   };
-  /** @returns the seconds until `isOver`, and those of them without full service. */
+  const isCluster = shape.kind === 'etcd' || shape.kind === 'postgres';
+  /** @returns the seconds until `isOver`, those of them without full service, and those without any. */
   const watch = async (isOver: (isFull: boolean) => boolean) => {
-    for (let seconds = 1, short = 0; seconds < LONGEST_SECONDS; seconds += 1) {
+    for (let seconds = 1, short = 0, down = 0; seconds < LONGEST_SECONDS; seconds += 1) {
       await clock.advance(1_000);
-      const isFull = serving() >= shape.size;
+      const count = serving();
+      const isFull = count >= shape.size;
       if (!isFull) short += 1;
-      if (isOver(isFull)) return { seconds, short };
+      if (isCluster ? !software.clusters().some(({ decides }) => decides) : count === 0) down += 1;
+      if (isOver(isFull)) return { seconds, short, down };
     }
     throw new Error(`${serving()} of ${shape.size} serve after two hours`);
   };
@@ -101,16 +111,13 @@ export const startServedGroup = async (shape: Shape) => {
   await clock.advance(600_000);
   await plane.toMinute(5_000);
   return {
-    /** @returns the seconds until full service. */
-    fail: async (how: Failure): Promise<number> => {
-      const [id = ''] = running();
+    /** Fails the primary or the first member, and watches until full service. */
+    fail: (how: Failure) => {
+      const id = software.replication.sets().at(-1)?.leader ?? running()[0] ?? '';
       if (how === 'terminated') ec2.others.terminate(id);
+      else if (how === 'host fails') ec2.others.crash(id, 'system');
       else software.kill(id);
-      if (how === 'host fails') {
-        software.cutOff(id);
-        ec2.others.impair(id, 'system');
-      }
-      return (await watch((isFull) => isFull)).seconds;
+      return watch((isFull) => isFull);
     },
     roll: async () => {
       hasRolled = false;
