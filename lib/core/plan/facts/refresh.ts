@@ -13,9 +13,6 @@ import type { Situation } from './situation.js';
 /** The delay before a failed `Refresh` is retried. */
 const RETRY_MS = 3_600_000;
 
-/** By then, the group of `ImagesFrom` has had two monthly refreshes of its own. */
-const LONGEST_WAIT_MS = 60 * 86_400_000;
-
 export interface RefreshState {
   /** When image names are next resolved. */
   readonly due: Instant;
@@ -63,19 +60,6 @@ const whyNot = (group: Refreshed, window: MaintenanceState | undefined, now: Now
   const { triedAt = Number.NEGATIVE_INFINITY, why } = group.lookedUp ?? {};
   return reached(now, triedAt + RETRY_MS) ? undefined : why;
 };
-
-/** Whether a refresh has waited so long for the group of `ImagesFrom` that it counts as failed. */
-export const isWaitOverdue = (due: Instant, healthySeconds: number, now: Instant): boolean =>
-  now > due + healthySeconds * 1000 + LONGEST_WAIT_MS;
-
-/**
- * Whether a refresh's failure gets an event: the first, and then one in each calendar month. The reason cannot tell failures apart,
- * because it names the newest image, which may change daily.
- */
-export const isFailureNews = ({ lookedUp }: Pick<GroupRecord, 'lookedUp'>, now: Instant): boolean =>
-  !lookedUp?.isError || monthOf(lookedUp.triedAt ?? 0) !== monthOf(now);
-
-const monthOf = (time: Instant): string => new Date(time).toISOString().slice(0, 7);
 
 /** Whether image names are to be resolved again now. */
 export const refreshesNow = ({ spec, group, observed, now }: Situation): boolean => {
