@@ -1,4 +1,4 @@
-import { App, CfnOutput, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { App, CfnOutput, RemovalPolicy, Stack, Validations } from 'aws-cdk-lib';
 import {
   CfnEIP,
   CfnEIPAssociation,
@@ -20,8 +20,14 @@ class Relays extends Stack {
       natGateways: 0,
       subnetConfiguration: [{ name: 'relays', subnetType: SubnetType.PUBLIC }],
     });
+    // For cdk-nag.
+    Validations.of(vpc).acknowledge({
+      id: 'AwsSolutions-VPC7',
+      reason: 'flow logs cost money; send them where your company keeps logs',
+    });
     const open = new SecurityGroup(this, 'Open', { vpc, description: 'Relays answer to the web' });
     open.addIngressRule(Peer.anyIpv4(), Port.tcp(80));
+    Validations.of(open).acknowledge({ id: 'AwsSolutions-EC23', reason: 'the relays are public' });
 
     const relays = vpc.publicSubnets.map((subnet, index) => {
       const name = `relay-${index + 1}`;

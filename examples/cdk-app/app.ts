@@ -1,4 +1,4 @@
-import { App, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { App, RemovalPolicy, Stack, Validations } from 'aws-cdk-lib';
 import { Port, SecurityGroup, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { ControlPlane, Group, type GroupProperties, NodeRole } from 'holdfast';
 
@@ -9,6 +9,11 @@ class Shop extends Stack {
     const vpc = new Vpc(this, 'Network', {
       natGateways: 0,
       subnetConfiguration: [{ name: 'nodes', subnetType: SubnetType.PUBLIC, mapPublicIpOnLaunch: true }],
+    });
+    // For cdk-nag.
+    Validations.of(vpc).acknowledge({
+      id: 'AwsSolutions-VPC7',
+      reason: 'flow logs cost money; send them where your company keeps logs',
     });
     const nodes = new SecurityGroup(this, 'Nodes', {
       vpc,

@@ -1,4 +1,4 @@
-import { App, Fn, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { App, Fn, RemovalPolicy, Stack, Validations } from 'aws-cdk-lib';
 import { IpAddresses, Port, SecurityGroup, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { ControlPlane, Group, NodeRole } from 'holdfast';
 
@@ -16,6 +16,11 @@ class Etcd extends Stack {
       ipAddresses: IpAddresses.cidr('10.20.0.0/16'),
       natGateways: 0,
       subnetConfiguration: [{ name: 'members', subnetType: SubnetType.PUBLIC, cidrMask: 24 }],
+    });
+    // For cdk-nag.
+    Validations.of(vpc).acknowledge({
+      id: 'AwsSolutions-VPC7',
+      reason: 'flow logs cost money; send them where your company keeps logs',
     });
     const members = new SecurityGroup(this, 'Members', { vpc });
     members.connections.allowInternally(Port.tcpRange(2379, 2380));

@@ -1,5 +1,5 @@
 // PostgreSQL with automatic failover, and an archive from which it can be restored to any second (docs/tasks/postgres.md).
-import { App, CfnOutput, Duration, Size, Stack } from 'aws-cdk-lib';
+import { App, CfnOutput, Duration, Size, Stack, Validations } from 'aws-cdk-lib';
 import { GatewayVpcEndpointAwsService, InstanceType, MachineImage, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { PrivateHostedZone } from 'aws-cdk-lib/aws-route53';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
@@ -43,3 +43,7 @@ client.userData.addCommands(
 );
 postgres.allowClient(client);
 client.node.addDependency(postgres);
+
+// For cdk-nag.
+Validations.of(vpc).acknowledge({ id: 'AwsSolutions-VPC7', reason: 'flow logs cost money; send them where your company keeps logs' });
+Validations.of(backupBucket).acknowledge({ id: 'AwsSolutions-S1', reason: 'access logs need a second bucket, which your company may have' });

@@ -1,6 +1,6 @@
 // etcd, PostgreSQL behind a load balancer for its primary, and one Jenkins. README.md says how to prepare the image.
 import { readFileSync } from 'node:fs';
-import { App, Duration, Fn, Size, Stack } from 'aws-cdk-lib';
+import { App, Duration, Fn, Size, Stack, Validations } from 'aws-cdk-lib';
 import { GatewayVpcEndpointAwsService, InstanceType, MachineImage, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { PrivateHostedZone } from 'aws-cdk-lib/aws-route53';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
@@ -38,3 +38,7 @@ const jenkins = new StatefulGroup(stack, 'jenkins', {
 });
 jenkins.userData.addCommands(readFileSync('scripts/jenkins.sh', 'utf8'));
 postgres.allowClient(jenkins);
+
+// For cdk-nag.
+Validations.of(vpc).acknowledge({ id: 'AwsSolutions-VPC7', reason: 'flow logs cost money; send them where your company keeps logs' });
+Validations.of(backupBucket).acknowledge({ id: 'AwsSolutions-S1', reason: 'access logs need a second bucket, which your company may have' });

@@ -1,4 +1,4 @@
-import { App, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { App, RemovalPolicy, Stack, Validations } from 'aws-cdk-lib';
 import { CfnLifecyclePolicy } from 'aws-cdk-lib/aws-dlm';
 import { SecurityGroup, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { ManagedPolicy, Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
@@ -11,6 +11,11 @@ class Journal extends Stack {
     const vpc = new Vpc(this, 'Network', {
       natGateways: 0,
       subnetConfiguration: [{ name: 'nodes', subnetType: SubnetType.PUBLIC }],
+    });
+    // For cdk-nag.
+    Validations.of(vpc).acknowledge({
+      id: 'AwsSolutions-VPC7',
+      reason: 'flow logs cost money; send them where your company keeps logs',
     });
     const nodes = new SecurityGroup(this, 'Nodes', { vpc });
     // A policy selects by a single tag, and none of Holdfast's own names both the stack and the group.
@@ -43,6 +48,10 @@ class Journal extends Stack {
       managedPolicies: [
         ManagedPolicy.fromAwsManagedPolicyName('service-role/AWSDataLifecycleManagerServiceRole'),
       ],
+    });
+    Validations.of(role).acknowledge({
+      id: 'AwsSolutions-IAM4[Policy::arn:<AWS::Partition>:iam::aws:policy/service-role/AWSDataLifecycleManagerServiceRole]',
+      reason: 'AWS maintains this policy for Data Lifecycle Manager',
     });
     new CfnLifecyclePolicy(this, 'Snapshots', {
       description: `Volumes of ${tag.value}`,

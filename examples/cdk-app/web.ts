@@ -1,4 +1,4 @@
-import { App, CfnOutput, Duration, RemovalPolicy, Stack } from 'aws-cdk-lib';
+import { App, CfnOutput, Duration, RemovalPolicy, Stack, Validations } from 'aws-cdk-lib';
 import { TreatMissingData } from 'aws-cdk-lib/aws-cloudwatch';
 import { Port, SecurityGroup, Vpc } from 'aws-cdk-lib/aws-ec2';
 import {
@@ -14,7 +14,16 @@ class Web extends Stack {
   constructor(scope: App, id: string) {
     super(scope, id);
     const vpc = new Vpc(this, 'Network', { maxAzs: 2, natGateways: 1 });
+    // For cdk-nag.
+    Validations.of(vpc).acknowledge({
+      id: 'AwsSolutions-VPC7',
+      reason: 'flow logs cost money; send them where your company keeps logs',
+    });
     const balancer = new ApplicationLoadBalancer(this, 'Balancer', { vpc, internetFacing: true });
+    Validations.of(balancer).acknowledge(
+      { id: 'AwsSolutions-EC23', reason: 'the site is public' },
+      { id: 'AwsSolutions-ELB2', reason: 'nginx logs each request' },
+    );
     const targets = new ApplicationTargetGroup(this, 'Targets', {
       vpc,
       port: 80,

@@ -1,4 +1,6 @@
-import { Duration, RemovalPolicy, Validations } from 'aws-cdk-lib';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { type App, Duration, RemovalPolicy, Validations } from 'aws-cdk-lib';
 import { Vpc } from 'aws-cdk-lib/aws-ec2';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { AwsSolutionsChecks } from 'cdk-nag';
@@ -6,7 +8,9 @@ import { expect, it } from 'vitest';
 import type { ControlPlaneProps } from '../../lib/infra/control-plane-props.js';
 import { HoldfastStack } from '../../lib/infra/holdfast-stack.js';
 import { NodeRole } from '../../lib/infra/node-role.js';
+import { ROOT } from '../architecture/source-files.js';
 import { validatedByCdk } from '../support/cdk-validation.js';
+import { runCdkApp } from '../support/run-cdk-app.js';
 import { appLikeOurs, fakeBundles } from '../support/synthesized.js';
 
 validatedByCdk();
@@ -60,6 +64,16 @@ it('synthesizes in a VPC and under customer keys without findings of our own', (
   }));
   app.synth();
 });
+
+const EXAMPLES = join(ROOT, 'examples/cdk-app');
+
+it.each(readdirSync(EXAMPLES).filter((it) => it.endsWith('.ts')))(
+  'synthesizes the example %s without unacknowledged findings',
+  (file) => {
+    const withNag = (app: App) => Validations.of(app).addPlugins(new AwsSolutionsChecks(app));
+    expect(() => runCdkApp(join(EXAMPLES, file), undefined, withNag)).not.toThrow();
+  },
+);
 
 it('fails the synth on an unacknowledged finding', () => {
   const app = checked((other) => {

@@ -14,9 +14,11 @@ const installed = createRequire(import.meta.url);
 /**
  * Runs a user's CDK app in this process, as `cdk synth` would in the app's folder, with empty functions.
  * @param outdir receives the templates.
+ * @param prepare changes the app before the user's code runs.
  */
-export function runCdkApp(file: string, outdir = testFolder()): cdk.App {
+export function runCdkApp(file: string, outdir = testFolder(), prepare?: (app: cdk.App) => void): cdk.App {
   const app = new cdk.App({ outdir, treeMetadata: false });
+  prepare?.(app);
   const modules: Readonly<Record<string, unknown>> = {
     'aws-cdk-lib': { ...cdk, App: new Proxy(cdk.App, { construct: () => app }) },
     'node:fs': { readFileSync: (path: string) => readFileSync(join(dirname(file), path), 'utf8') },

@@ -6,11 +6,13 @@ import { ManagedPolicy, Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
 import { runbook } from '../../core/deployment.js';
 import type { ControlPlane } from '../control-plane.js';
+import { acknowledge } from '../iam/acknowledge.js';
 
 /** A policy selects by a single tag, and none of Holdfast's own names both the stack and the group. */
 export const SNAPSHOT_TAG = 'Snapshots';
 
 const INTERVAL_HOURS = 6;
+const DLM_POLICY = 'service-role/AWSDataLifecycleManagerServiceRole';
 
 interface SnapshotsProps {
   readonly controlPlane: ControlPlane;
@@ -29,9 +31,11 @@ export class Snapshots extends Construct {
     this.tags = { [SNAPSHOT_TAG]: value };
     const role = new Role(this, 'Role', {
       assumedBy: new ServicePrincipal('dlm.amazonaws.com'),
-      managedPolicies: [
-        ManagedPolicy.fromAwsManagedPolicyName('service-role/AWSDataLifecycleManagerServiceRole'),
-      ],
+      managedPolicies: [ManagedPolicy.fromAwsManagedPolicyName(DLM_POLICY)],
+    });
+    acknowledge(role, {
+      [`AwsSolutions-IAM4[Policy::arn:<AWS::Partition>:iam::aws:policy/${DLM_POLICY}]`]:
+        'AWS maintains this policy for Data Lifecycle Manager, and only that service can assume the role',
     });
     const policy = new CfnLifecyclePolicy(this, 'Policy', {
       // A description allows only letters, digits, spaces, "_" and "-" (API Reference, CreateLifecyclePolicy).
