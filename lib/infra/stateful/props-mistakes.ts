@@ -30,6 +30,21 @@ export const snapshotWarnings = (props: StatefulGroupProps): Readonly<Record<str
         'holdfast:snapshots': `snapshotRetention is no backup of this cluster, because only a service or a cluster with a leader can be restored from snapshots: use ${props.software.facts.backups ? 'backupBucket' : OWN_BACKUP}`,
       };
 
+/** The info, by its ID, for a database that nothing backs up. A restore without a bucket is a drill. */
+export const backupInfos = (props: StatefulGroupProps, groupId: string): Readonly<Record<string, string>> => {
+  const { software, backupBucket, snapshotRetention, properties } = props;
+  const isDrill = software.facts.outlastsDeployment || Object(properties?.Flavor?.Properties).Restore;
+  return software.facts.plugin !== 'postgres' ||
+    backupBucket ||
+    snapshotRetention ||
+    properties?.Backup ||
+    isDrill
+    ? {}
+    : {
+        'holdfast:noBackup': `${groupId} has no backup, and its replicas repeat every deletion: set backupBucket to a versioned bucket`,
+      };
+};
+
 /** The mistakes in the props of a `StatefulGroup`, other than those in `members`. */
 export function propsMistakes(props: StatefulGroupProps, groupId: string): readonly string[] {
   const missing = REQUIRED.filter((key) => !props[key]);
