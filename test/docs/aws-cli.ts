@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  CreateSnapshotCommand,
   CreateVolumeCommand,
   DeleteTagsCommand,
   DescribeSnapshotsCommand,
+  StopInstancesCommand,
   type VolumeType,
 } from '@aws-sdk/client-ec2';
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
@@ -25,7 +27,12 @@ export const awsCli =
       'ssm put-parameter': async () => {
         const Value = readFileSync(join(folder, option('--value').replace('file://', '')), 'utf8');
         await ssm.send(
-          new PutParameterCommand({ Name: option('--name'), Type: option('--type') as ParameterType, Value }),
+          new PutParameterCommand({
+            Name: option('--name'),
+            Type: option('--type') as ParameterType,
+            Value,
+            Overwrite: words.includes('--overwrite'),
+          }),
         );
       },
       's3 ls': async () => {
@@ -50,14 +57,26 @@ export const awsCli =
           SnapshotId: option('--snapshot-id'),
           AvailabilityZone: option('--availability-zone'),
           VolumeType: option('--volume-type') as VolumeType,
+          ...(words.includes('--encrypted') && { Encrypted: true }),
+          ...(words.includes('--kms-key-id') && { KmsKeyId: option('--kms-key-id') }),
           TagSpecifications: [{ ResourceType: 'volume', Tags }],
         });
         return (await ec2.send(command)).VolumeId;
       },
+      'ec2 create-snapshot': async () =>
+        (await ec2.send(new CreateSnapshotCommand({ VolumeId: option('--volume-id') }))).SnapshotId,
+      'ec2 stop-instances': async () => {
+        await ec2.send(new StopInstancesCommand({ InstanceIds: [option('--instance-ids')] }));
+      },
       'ec2 wait': async () => {
+        const isStopping = () => cloud.ec2.instance(option('--instance-ids'))?.state === 'stopping';
+        const isPending = async () =>
+          (await ec2.send(new DescribeSnapshotsCommand({}))).Snapshots?.some(
+            ({ SnapshotId, State }) => SnapshotId === option('--snapshot-ids') && State === 'pending',
+          );
         const isCreating = () =>
           cloud.ec2.volumes().some(({ id, state }) => id === option('--volume-ids') && state === 'creating');
-        while (isCreating()) await pass(1_000);
+        while (isCreating() || isStopping() || (await isPending())) await pass(1_000);
       },
       'ec2 delete-tags': async () => {
         const Tags = [{ Key: option('--tags').replace('Key=', '') }];
