@@ -33,6 +33,45 @@ const reasons = async (world: World): Promise<string> => (await world.view('db')
 
 export const volumes = () =>
   describe('a volume that follows a pet', () => {
+    scenario(
+      'each commit warns while it is not encrypted as declared, and the claim can be taken back',
+      async (world) => {
+        await world.commit(db([A]));
+        await world.settle('db');
+        await world.api('Group.Destroy', { ID: 'db' });
+        await world.advance(600);
+        const claimed = db([A], data({ Encrypted: true, KmsKeyId: 'alias/data' }));
+        for (const _ of ['adopted', 'unchanged']) {
+          expect((await world.commit(claimed)).Warnings.join()).toMatch(
+            /vol-.* is not encrypted as declared/,
+          );
+          await world.settle('db');
+        }
+        expect((await world.commit(db([A]))).Warnings.join()).not.toContain('encrypted');
+      },
+      { alone: true },
+    );
+
+    scenario(
+      'no plan offers to delete it when a restore, or its rollback, leaves it behind',
+      async (world) => {
+        await world.commit(db([A]));
+        await world.settle('db');
+        const old = volumeOf(world, A);
+        const SnapshotId = world.others.snapshotVolume(old);
+        await world.advance(600);
+        const restored = { Volumes: { restored: { Mount: '/data', Ebs: { VolumeSize: 100, SnapshotId } } } };
+        const { Plan } = await world.commit(db([A], restored));
+        expect(Plan).toMatch(new RegExp(`1 volume stays with the data, .*${old}`));
+        expect(Plan).toContain('later writes stay on the volume "data"');
+        await world.settle('db');
+        const back = await world.api('Group.Rollback', { ID: 'db' });
+        expect(back.Plan).toMatch(/1 volume stays with the data, .*"restored"/);
+        expect(`${Plan}${back.Plan}`).not.toContain('delete-volume');
+      },
+      { alone: true },
+    );
+
     scenario('it is created once, and moves with its slot from instance to instance', async (world) => {
       await world.commit(db());
       await world.settle('db');
