@@ -43,6 +43,8 @@ const AWS = [
   'cloudwatch describe-alarms',
   'cloudformation describe-stacks',
   'ec2 create-volume',
+  'ec2 create-snapshot',
+  'ec2 stop-instances',
   'ec2 describe-snapshots',
   'ec2 wait',
   'ec2 create-image',

@@ -29,7 +29,7 @@ describeOnMoto("a trial of a company's account", (step, server) => {
     expect((await tryAws('--subnets', subnets.join())).all).toContain('has no route to Systems Manager');
   });
 
-  step("it runs in given subnets, with the customer's key, and without load balancers", async () => {
+  step("it runs in given subnets and with the customer's key, and leaves nothing behind", async () => {
     const vpc = await aws(`ec2 describe-subnets --subnet-ids ${subnets[0]}`, 'Subnets[0].VpcId');
     const inVpc = `--filters Name=vpc-id,Values=${vpc}`;
     const table = await aws(`ec2 describe-route-tables ${inVpc}`, 'RouteTables[0].RouteTableId');
@@ -44,12 +44,11 @@ describeOnMoto("a trial of a company's account", (step, server) => {
     key = await aws('kms create-key', 'KeyMetadata.Arn');
     await aws(`ec2 modify-ebs-default-kms-key-id --kms-key-id ${key}`);
     await aws('ec2 enable-ebs-encryption-by-default');
-    await aws('ssm put-parameter --name /moto/no-load-balancers --type String --value true');
     await aws(
       'service-quotas request-service-quota-increase --service-code ec2 --quota-code L-1216C47A --desired-value 32',
     );
 
-    const ran = tryAws('--yes-this-costs-money', '--full', '--subnets', subnets.join());
+    const ran = tryAws('--yes-this-costs-money', '--subnets', subnets.join());
     await eventually(900, async () => expect(await account.instances('web')).not.toEqual([]));
     // moto does not check the key at a launch.
     expect(await account.aws('cloudformation', 'get-template', '--stack-name', 'HoldfastTry')).toContain(key);
@@ -62,16 +61,8 @@ describeOnMoto("a trial of a company's account", (step, server) => {
 
     const { findings, trail } = JSON.parse(readFileSync(join(account.checkout, 'try-aws.json'), 'utf8'));
     expect(trail.failures, all).toEqual([]);
-    expect(trail.skipped.map(({ step }: { step: string }) => step)).toEqual([
-      'balancer',
-      'the change of releases',
-      "the production page's app",
-    ]);
-    for (const name of [
-      'dry run: a valid launch',
-      'removal of a protected group',
-      'launch on an existing interface',
-    ])
+    expect(trail.skipped).toEqual([]);
+    for (const name of ['dry run: a valid launch', 'launch on an existing interface'])
       expect(findings).toContainEqual(expect.objectContaining({ name, verdict: 'as believed' }));
     expect(await words('ec2 describe-security-groups', 'SecurityGroups[].GroupName')).toEqual([
       'default',

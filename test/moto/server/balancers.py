@@ -1,14 +1,12 @@
 """Load balancers and target groups, as CloudFormation makes them."""
 
-from makers import Failed, made, only
+from makers import made, only
 
 
 @made("AWS::ElasticLoadBalancingV2::LoadBalancer")
 class Balancer:
     def create(aws, wanted):
         only(wanted, "Type", "Scheme", "Subnets", "SecurityGroups", "LoadBalancerAttributes", "Tags")
-        if aws.ssm.get_parameters(Names=["/moto/no-load-balancers"])["Parameters"]:
-            raise Failed("This AWS account currently does not support creating load balancers.")
         attributes = wanted.pop("LoadBalancerAttributes", [])
         made = aws.elbv2.create_load_balancer(Name=aws.name(32), **wanted)["LoadBalancers"][0]
         if attributes:
