@@ -26,7 +26,7 @@ const postgres = new StatefulGroup(stack, 'postgres', {
   ...common, instanceType: new InstanceType('m7i.large'), hostedZone, backupBucket,
   software: Software.postgres({ version: 17, etcd, database: 'shop' }),
   members: { a: '10.0.96.20', b: '10.0.128.20', c: '10.0.160.20' },
-  volumes: { data: { size: Size.gibibytes(200) } },
+  volumes: { data: { size: Size.gibibytes(200), maxSize: Size.gibibytes(2000) } },
 });
 new CfnOutput(stack, 'Database', { value: `${postgres.connectionString}` });
 

@@ -28,13 +28,13 @@ const etcd = new StatefulGroup(stack, 'etcd', {
 const postgres = new StatefulGroup(stack, 'postgres', {
   ...common, software: Software.postgres({ version: 17, etcd, database: 'shop' }),
   members: { a: '10.0.96.20', b: '10.0.128.20', c: '10.0.160.20' },
-  volumes: { data: { size: Size.gibibytes(200) } }, backupBucket, properties: { Refresh: '30d' },
+  volumes: { data: { size: Size.gibibytes(200), maxSize: Size.gibibytes(2000) } }, backupBucket, properties: { Refresh: '30d' },
 });
 
 const jenkins = new StatefulGroup(stack, 'jenkins', {
   ...common, software: Software.service({ port: 8080, healthPath: '/login' }),
   members: { main: '10.0.96.30' },
-  volumes: { home: { mount: '/var/lib/jenkins', size: Size.gibibytes(100) } }, snapshotRetention: Duration.days(14),
+  volumes: { home: { mount: '/var/lib/jenkins', size: Size.gibibytes(100), maxSize: Size.gibibytes(500) } }, snapshotRetention: Duration.days(14),
 });
 jenkins.userData.addCommands(readFileSync('scripts/jenkins.sh', 'utf8'));
 postgres.allowClient(jenkins);
