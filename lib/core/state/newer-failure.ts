@@ -1,6 +1,6 @@
 import { hasTurnedOff } from '../cluster/servers-down.js';
 import { type InstanceRecord, isPresent } from '../member/instance.js';
-import { causeOf, type Problem } from './problem.js';
+import { causeOf, type Problem } from '../problem/problem.js';
 
 /**
  * Returns `launches failing` for the pet's next successor, if that one has turned itself off. Its failure is counted only after its grace,
