@@ -40,8 +40,8 @@ export const coveringSample = (): readonly Cell[] => {
   const seen = new Set<string>();
   return [3, 2, 1].flatMap((least) =>
     CELLS.filter(({ name }) => {
-      // Members that are only started again meet few obstacles.
-      const parts = name.includes('/stopped/') ? ['stopped'] : name.split('/');
+      // Members and servers that are only started again meet few obstacles.
+      const parts = /\/(stopped|mostServers)\//.exec(name)?.slice(1) ?? name.split('/');
       const fresh = parts.filter((part) => !seen.has(part));
       if (fresh.length < least) return false;
       for (const part of fresh) seen.add(part);

@@ -4,7 +4,7 @@ import { holdfast } from '../command-line.js';
 import { ID } from '../story.js';
 import { IMAGES, type Settings, TYPES } from './kinds.js';
 import type { Cure } from './obstacles.js';
-import type { Outage } from './outages.js';
+import type { BootFault, Outage } from './outages.js';
 import type { Scene } from './scene.js';
 
 interface Step {
@@ -28,6 +28,9 @@ const READS_LOG = /^(servers|late-boots|dependency|Instance\.Properties|Flavor\.
 /** These steps mean the resource that their entry names. */
 const REFERS_TO_CAUSE = /^(volume|policy|request-rate)$/;
 const TERMINATES = /^terminate (the dead members )?i-/;
+const STARTS_SERVERS = /start each server/;
+const READS_BOOT_OUTPUT = /get-console-output --instance-id (\S+)/;
+const STACK_FLAG = '--stack prod ';
 const CHANGES_TYPE = /no capacity, first change the type/;
 /** The page says to terminate the members whose servers are down. */
 const REFERS_TO_MANUAL = /upgrade-cluster\.md/;
@@ -43,7 +46,7 @@ export interface Visit {
   readonly sawLoss: boolean;
 }
 
-export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined) => {
+export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined, bootFault?: BootFault) => {
   const { world, nodes, members } = scene;
   const takenAt = new Map<string, number>();
   let waitingSince: number | undefined;
@@ -84,6 +87,16 @@ export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined)
     ids.forEach(world.others.terminate);
     return ids.length === 0 ? undefined : `terminate ${ids.length}`;
   };
+
+  /** A server that the outage kills at every start needs its fix instead. */
+  const startServers = (ids: readonly string[]) => {
+    const dead = members().filter((it) => ids.includes(it.id) && !outage.dies?.(it));
+    for (const { id } of dead) nodes.reboot(id, 1);
+    return dead.length === 0 ? undefined : `start ${dead.length} servers`;
+  };
+
+  const hasBootEnded = (id: string) =>
+    nodes.bootOf(id) === 'ended' || world.cloud.ec2.instance(id)?.state === 'stopped';
 
   const start = async (ids: readonly string[], does: string): Promise<string | undefined> => {
     const stopped = members().filter(({ id, state }) => ids.includes(id) && state === 'stopped');
@@ -129,7 +142,8 @@ export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined)
     const ids = members().flatMap(({ id }) => (text.includes(id) ? id : []));
     const did = await (async () => {
       if (TERMINATES.test(does)) return terminate(ids);
-      if (target === 'late-boots') return terminate(ids.filter((id) => nodes.bootOf(id) === 'ended'));
+      if (target === 'late-boots') return terminate(ids.filter(hasBootEnded));
+      if (STARTS_SERVERS.test(does)) return startServers(ids);
       if (REFERS_TO_MANUAL.test(does))
         return terminate(members().flatMap((it) => (outage.dies?.(it) ? it.id : [])));
       if (does.startsWith('start i-')) return start(ids, does);
@@ -149,7 +163,9 @@ export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined)
   };
 
   const visit = async (): Promise<Visit> => {
-    const { items }: { items: readonly Item[] } = JSON.parse((await holdfast(world, 'status --json')).out);
+    // The command line omits the reads of the AWS CLI unless it addresses a stack.
+    const { out } = await holdfast(world, `${bootFault ? STACK_FLAG : ''}status --json`);
+    const { items }: { items: readonly Item[] } = JSON.parse(out.replaceAll(STACK_FLAG, ''));
     const problems = items.map(({ name }) => name);
     const again = await readFailure();
     if (again !== undefined) return { problems, did: [again], sawLoss: false };
@@ -162,6 +178,9 @@ export const operatorOf = (scene: Scene, outage: Outage, cure: Cure | undefined)
       for (const [index, step] of steps.entries()) {
         const isLoss = ({ command, does }: Step) => LOSES_WRITES.test(`${command} ${does}`);
         sawLoss ||= isLoss(step);
+        const [, booted] = READS_BOOT_OUTPUT.exec(step.command ?? '') ?? [];
+        if (!waits && booted !== undefined && bootFault?.cureBy(booted))
+          return { problems, did: ['repair the volumes'], sawLoss };
         if (waits || isLoss(step) || step.kind === 'inspect' || step.kind === 'wait') continue;
         const did = [await take(step, item)];
         if (did[0] === undefined) continue;

@@ -2,10 +2,18 @@ import type { InstanceSight } from '../../../lib/local/ec2/index.js';
 import { IMAGES, type Settings, TYPES } from './kinds.js';
 import type { Scene } from './scene.js';
 
-/** What takes the service down. Every volume stays sound. */
+/** A fault of the successors that only their boot output shows. */
+export interface BootFault {
+  /** Reads the boot output of an instance, and ends the fault if it shows there. @returns whether it has ended the fault. */
+  cureBy(instance: string): boolean;
+}
+
+/** What takes the service down. Every volume keeps its data. */
 export interface Outage {
   /** `most`: just enough members to take the service, with the leader. `released`: those that a new release has reached by then. */
   readonly hits: 'most' | 'all' | 'released';
+  /** Runs before the first member is hit. */
+  begin?(scene: Scene, hit: readonly InstanceSight[]): BootFault;
   /** Happens once to each member that is hit. */
   strike?(scene: Scene, member: InstanceSight): void;
   /** The server of such an instance dies at every start, and its log says why. */
@@ -26,11 +34,29 @@ const failHost: Outage['strike'] = ({ world, nodes }, { id }) => {
   });
 };
 
+/** No file system can be mounted until a person repairs it, so each boot script turns its instance off. */
+const damageVolumes: Outage['begin'] = ({ world, volumeOf }, hit) => {
+  const damaged = new Set(hit.flatMap(({ id }) => volumeOf(id)?.id ?? []));
+  const failed = new Set<string>();
+  for (const id of damaged) world.others.writeVolume(id, 'zeros');
+  world.cloud.ec2.onAttached(({ id }, instance) => void (damaged.has(id) && failed.add(instance.id)));
+  return {
+    cureBy: (instance) => {
+      if (!failed.has(instance) || damaged.size === 0) return false;
+      for (const id of damaged) world.others.writeVolume(id, 'data');
+      damaged.clear();
+      return true;
+    },
+  };
+};
+
 export const OUTAGES: Readonly<Record<string, Outage>> = {
   mostTerminated: { hits: 'most', strike: terminate },
   allTerminated: { hits: 'all', strike: terminate },
   mostHosts: { hits: 'most', strike: failHost },
   allHosts: { hits: 'all', strike: failHost },
+  mostServers: { hits: 'most', strike: ({ nodes }, { id }) => nodes.kill(id) },
+  noMount: { hits: 'all', begin: damageVolumes, strike: terminate },
   config: {
     hits: 'all',
     dies: ({ instanceType }) => instanceType === TYPES.small,

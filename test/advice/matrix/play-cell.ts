@@ -88,7 +88,7 @@ const play = async (scene: Scene, cell: Cell, isTraced: boolean): Promise<Played
   const isUp = serviceOf(scene);
   await obstacle.prepare?.(scene);
   const hit = await victimsOf(scene, cell);
-  const operator = operatorOf(scene, outage, await obstacle.begin?.(scene, hit));
+  const operator = operatorOf(scene, outage, await obstacle.begin?.(scene, hit), outage.begin?.(scene, hit));
   const began = world.now();
   // Instances that EC2 terminates before they boot are not Holdfast's doing.
   const booted = new Map<string, string>();
