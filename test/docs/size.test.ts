@@ -4,6 +4,9 @@ import { sourceFiles } from '../architecture/source-files.js';
 
 /** Outside `docs/internals`. The words are those of release 0.10.0. */
 const MAX_MANUAL = { pages: 50, words: 82_231 };
+const MAX_INTERNALS_WORDS = 55_000;
+/** All Markdown of the repository, so that moving a page out of `docs` gains nothing. */
+const MAX_MARKDOWN_WORDS = 160_000;
 const MAX_PAGES = 29;
 const MAX_PAGE_WORDS = 2_500;
 const MAX_README_WORDS = 1_000;
@@ -26,6 +29,15 @@ it('keeps the manual from growing', () => {
   expect(pages.map(({ path }) => path)).toContain('docs/reference/config.md');
   expect(pages.length).toBeLessThanOrEqual(MAX_MANUAL.pages);
   expect(wordCount(pages.map(({ text }) => text).join('\n'))).toBeLessThanOrEqual(MAX_MANUAL.words);
+});
+
+it.each([
+  ['docs/internals', MAX_INTERNALS_WORDS, 'docs/internals/protocol/clusters.md'],
+  ['.', MAX_MARKDOWN_WORDS, 'test/README.md'],
+])('keeps the Markdown below "%s" within %d words', (folder, most, knownPage) => {
+  const pages = sourceFiles([folder], /\.md$/);
+  expect(pages.map(({ path }) => path)).toContain(knownPage);
+  expect(wordCount(pages.map(({ text }) => text).join('\n'))).toBeLessThanOrEqual(most);
 });
 
 describe('the manual in docs/start and docs/tasks', () => {
