@@ -16,6 +16,7 @@ const SCRIPTS = [
   'list-objects.sh',
   'backup.sh',
   'restore-notes.sh',
+  'refound.sh',
   'restore.sh',
 ]
   .map((file) => shellFile(import.meta.url, `../../lib/flavors/node/${file}`))
@@ -252,7 +253,7 @@ describe('a backup on a disk with little room', () => {
       const { code, stdout, stderr } = await save(free, `grow "$1" ${step}`);
       const [note, left, ...files] = stdout.trim().split('\n');
       expect([code, note, files]).toEqual([69, 'no-room /data', ['least']]);
-      expect(stderr).toMatch(/^holdfast: the file system at \/data has no room .*VolumeSize\n$/);
+      expect(stderr).toMatch(/^holdfast: the file system at \/data is too small .*VolumeSize\n$/);
       expect(Number(left)).toBeGreaterThan(least);
       expect(Number(left)).toBeLessThanOrEqual(most + step);
     },

@@ -97,7 +97,7 @@ it('a member without a log moves its database aside before it joins, also on the
 });
 
 it('a restore on a node that is still booting says so, and to try again', () => {
-  expect(runFunctions(flavorScript('node/restore.sh'), 'Settings=missing', etcd('restore'))).toMatchObject({
+  expect(runFunctions(flavorScript('node/refound.sh'), 'Settings=missing', etcd('restore'))).toMatchObject({
     status: 65,
     stderr: expect.stringMatching(/has not finished booting .*try again/),
   });

@@ -44,7 +44,7 @@ const aNode = (flavor: string, setUp: string, ownStubs: string) => {
     during: (name?: string) => {
       const script = name === undefined ? check : withStubs(`${flavor}/${name}`, '');
       bash(`cat >other <<'END_OF_OTHER'\nHere=${here}\n${script}\nEND_OF_OTHER`);
-      return 'meanwhile() { [ -e "$Here/meanwhile" ] || bash "$Here/other" &>"$Here/meanwhile" 8>&- 9>&-; }';
+      return 'meanwhile() { [ -e "$Here/meanwhile" ] || command timeout 20 bash "$Here/other" &>"$Here/meanwhile" 8>&- 9>&-; }';
     },
     notes: () => bash(check).stderr,
     sh: (script: string) => bash(script).stdout,

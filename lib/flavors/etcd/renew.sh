@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/restore.sh etcdctl.sh member.sh return.sh snapshot-tool.sh supervise.sh
+# needs: ../node/node.sh ../node/refound.sh etcdctl.sh member.sh return.sh snapshot-tool.sh supervise.sh
 # Creates a one-member cluster from a snapshot. The cluster has a new id, so returning members of the old one cannot mix with it.
 
 needs_tool() { Tool=$(snapshot_tool) || refuse 'has no etcdutl, which etcd 3.6 and newer needs to restore a snapshot: install it'; }
@@ -75,6 +75,6 @@ with_etcd_stopped() {
 # await_new_cluster: waits for the member's second start. Its etcd has served from this data once.
 await_new_cluster() {
   retry "$(seconds_left 60)" speaks 127.0.0.1 "$(cat "$DataDir/holdfast")" ||
-    { say 'has created a new cluster, but its etcd does not serve yet: see "journalctl -u holdfast-etcd"'; exit 1; }
+    { say 'has created a new cluster, but its etcd is not healthy yet: see "journalctl -u holdfast-etcd"'; exit 1; }
   warn_of_revision
 }

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/lookup.sh ../node/restore.sh galera.sh history.sh
+# needs: ../node/node.sh ../node/lookup.sh ../node/refound.sh galera.sh history.sh
 # Creates a cluster from this member's data, after all others were lost. Members that join get a copy of it.
 { Id=$(metadata instance-id) && Address=$(metadata local-ipv4); } || {
   say "the metadata service does not answer"

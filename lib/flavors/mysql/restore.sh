@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/restore.sh data.sh galera.sh
+# needs: ../node/node.sh ../node/refound.sh ../node/restore.sh data.sh galera.sh
 # Loads the backup From into the cluster, if the cluster has no table. A temporary server runs on the backup's data, and its dump
 # is written through this member to all others.
 beside=$Scratch-restoring/socket

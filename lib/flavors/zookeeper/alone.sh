@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/restore.sh member.sh supervise.sh
+# needs: ../node/node.sh ../node/refound.sh member.sh supervise.sh
 # Starts a single-server ensemble. The ensemble has a new id, so a server that returns with a disk of the previous ensemble is not a member.
 
 # know_self: sets the `data`, `id` and `address` of this server.

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/restore.sh alone.sh member.sh supervise.sh
+# needs: ../node/node.sh ../node/refound.sh alone.sh member.sh supervise.sh
 # Creates an ensemble of this server alone, from its data. The new configuration is newer than any that the lost servers may have
 # had in this epoch: a server that comes back follows it.
 is_member || { say 'not set up as a member of this ensemble'; exit 66; }

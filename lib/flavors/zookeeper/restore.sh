@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/restore.sh alone.sh member.sh nodes.sh supervise.sh
+# needs: ../node/node.sh ../node/refound.sh ../node/restore.sh alone.sh member.sh nodes.sh supervise.sh
 # Creates an ensemble of this server alone from the backup From, if its ensemble is empty. The others are not members of it.
 is_member || refuse 'waits for an ensemble to join: if it is still booting, try again; otherwise found a new one first, with "holdfast flavor recover"'
 know_self || exit 1
