@@ -39,7 +39,7 @@ const archive = z
       )
       .meta({
         description:
-          "An https URL, or an s3 URL in the node's region that is read with the node's role; alternative to Path",
+          "An https URL, or a percent-encoded s3 URL in the node's region that is read with the node's role; alternative to Path",
         absent: 'none',
         examples: ['s3://shop-archives/api-7.tar'],
       })

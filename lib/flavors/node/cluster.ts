@@ -51,7 +51,7 @@ export const archiveSchema = (words: {
       URL: z
         .string()
         .regex(/^(?:https|s3):\/\/[\w.~:/?#@!$&()*+,;=%-]+$/, 'must be an https:// or s3:// URL')
-        .meta({ description: words.url, examples: [words.example] }),
+        .meta({ description: `${words.url}; percent-encode an s3 URL`, examples: [words.example] }),
       SHA256: z
         .string()
         .regex(/^[0-9a-f]{64}$/, 'must be 64 lower-case hexadecimal digits')
