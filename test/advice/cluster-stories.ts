@@ -1,7 +1,8 @@
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import type { Json } from '../../lib/core/base/json.js';
 import type { ClusterCause } from '../../lib/core/problem/cause.js';
-import { dropNewConnections } from '../support/change-outputs.js';
+import type { NodeOutput } from '../../lib/ports/flavor.js';
+import { changeOutputs, dropNewConnections } from '../support/change-outputs.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { failHosts, foundNothing, interceptCommands, withList } from '../support/cluster-faults.js';
 import { deleteParameters } from '../support/cluster-parameters.js';
@@ -14,8 +15,9 @@ import { type Ec2Story, fault, ID, onNodes, type Stories, start } from './story.
 
 const etcd = (more: Parameters<typeof pets>[2] = {}, addresses: readonly string[] = PET_ADDRESSES) =>
   pets(ID, addresses, { plugin: 'etcd', ...more });
-const kept = (plugin: string, VolumeSize = 20) =>
+const kept = (plugin: string, VolumeSize = 20, properties = {}) =>
   pets(ID, PET_ADDRESSES, {
+    properties,
     plugin,
     flavor: { Cluster: ID },
     instance: { Volumes: { data: { Mount: `/var/lib/${plugin}`, Ebs: { VolumeSize } } } },
@@ -78,6 +80,13 @@ const fillingDisk = (state: 'full' | 'nearly-full'): Ec2Story => ({
   },
   steps: [`edit ${SIZE}`],
 });
+
+/** Changes a script's answer until the volumes have been enlarged. */
+const untilEnlarged = (world: World, script: RegExp, change: (output: NodeOutput) => NodeOutput) => {
+  const isEnlarged = () => world.seen.some(({ operation }) => operation === 'ModifyVolume');
+  changeOutputs(world, script, (output) => (isEnlarged() ? output : change(output)));
+  return { edit: { [SIZE]: 40 } };
+};
 
 export const PARTITION: Ec2Story = {
   group: etcd(),
@@ -430,6 +439,32 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
     event: 'disk.nearly-full',
     staysConverged: true,
   },
+  'disk-too-small': [
+    {
+      group: kept('etcd', 20, { Backup: { Every: '10m', Bucket: 'backups' } }),
+      begin: (world) =>
+        untilEnlarged(world, /backup/, () => ({
+          exitCode: 69,
+          stdout: 'no-room /var/lib/etcd\n',
+          stderr: 'holdfast: it has no room\n',
+        })),
+      shows: /backup failed, because \/var\/lib\/etcd.*VolumeSize: raise it above what.*volume ls/s,
+      omits: /Backup.Bucket/,
+      staysConverged: true,
+      steps: [`edit ${SIZE}`],
+    },
+    {
+      group: kept('etcd'),
+      begin: (world) =>
+        untilEnlarged(world, /look/, (output) => ({
+          ...output,
+          stderr: `holdfast: disk too-small /var/lib/etcd\n${output.stderr}`,
+        })),
+      shows: /restore or recovery ran out of space at \/var\/lib\/etcd.*VolumeSize/s,
+      staysConverged: true,
+      steps: [`edit ${SIZE}`],
+    },
+  ],
   'disk-read-only': {
     group: kept('etcd'),
     begin: (world, [member]) => {

@@ -171,6 +171,22 @@ describe('the boot script of the flavor cluster', () => {
   );
 });
 
+it.each([
+  ['[28] No space left on device', true],
+  ['HTTP request failed with 403', false],
+])("the health check reports the disk after PostgreSQL's restore has logged %s: %s", (line, isFull) => {
+  const member = aSite(true).launch(A, { exitCode: 1 });
+  const root = `${member.DataDir}/../${member.id}`;
+  writeFileSync(`${root}/run/holdfast-cluster.note`, 'failed cannot restore the archive: ERROR: [064]\n');
+  writeFileSync(`${root}/var/log/holdfast-restore.log`, `${line}\n`);
+  const probe = cluster.probe(COMMANDS, context, []);
+  const { stdout, stderr } = member.run(probe.kind === 'each' ? probe : undefined);
+  expect(/^holdfast: disk too-small .*\/data$/m.test(stderr)).toBe(isFull);
+  expect(stdout).toMatch(
+    isFull ? /cannot restore the archive: it ran out of space.*VolumeSize/ : /ERROR: .064/,
+  );
+});
+
 describe('a member with old data', () => {
   const released = (word: string) => ({ isStale: true, waiting: `echo ${word} >"$Released"; WAITING=exit` });
   const probe = cluster.probe(COMMANDS, context, []);

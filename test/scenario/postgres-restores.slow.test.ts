@@ -1,6 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { JsonObject } from '../../lib/core/base/json.js';
 import { holdfast } from '../advice/operator.js';
+import { changeOutputs } from '../support/change-outputs.js';
 import { postgresGroup } from '../support/postgres-group.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
@@ -110,3 +111,24 @@ describe('a Restore for a destroyed group whose volumes have data', () => {
     await create(world, copy(early));
   });
 });
+
+story(
+  'a restore that runs out of space names VolumeSize, and its steps lead to the data',
+  async (world, { early }) => {
+    // The model's restore fails for a time before the archive.
+    const end = changeOutputs(world, /look/, (output) =>
+      output.stdout.includes('cannot restore')
+        ? { ...output, stderr: `holdfast: disk too-small /data\n${output.stderr}` }
+        : output,
+    );
+    await world.commit(copy({ ...early, Time: '2020-01-01T00:00:00Z' }));
+    await world.advance(1_800);
+    expect((await holdfast(world, 'status')).out.replace(/\s+/g, ' ')).toMatch(
+      /ran out of space at \/data.*group destroy copy.*raise Instance.Properties.Volumes.data.Ebs.VolumeSize/,
+    );
+    end();
+    await destroy(world);
+    await create(world, copy(early));
+    expect(await source(world)).toMatchObject({ From: early.From });
+  },
+);

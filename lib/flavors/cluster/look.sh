@@ -32,6 +32,12 @@ if [ "$word" = waiting ] && [ -e "$Admitted" ]; then word=starting GraceUntil=$(
 # The Init of the flavor `postgres` notes its progress, and why it has failed.
 read -r noted phrase 2>/dev/null </run/holdfast-cluster.note
 case $word:$noted in starting:starting | starting:restoring | failed:failed) word=$noted detail=$phrase ;; esac
+# Its restore has deleted the partial copy by now, so only the log shows that the disk was full.
+if [[ $word == failed && $detail == 'cannot restore'* ]] && grep -aqs 'No space left on device' /var/log/holdfast-restore.log; then
+  mount=$(df --output=target /data | sed 1d)
+  say "disk too-small $mount"
+  detail="${detail%%: *}: it ran out of space on $mount: raise the VolumeSize of that disk"
+fi
 printf 'stage %s %s\ngrace %s\n' "$word" "$detail" "$(($(date +%s) < GraceUntil))"
 if [ "$word" != started ]; then
   echo 'end 2'

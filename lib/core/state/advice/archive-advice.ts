@@ -68,6 +68,11 @@ export const archiveSteps = (it: Incident): readonly Step[] | undefined => {
   const archive = it.cluster?.archive;
   if (archive === undefined) return undefined;
   if (it.kind === 'all-terminated') return it.resource === undefined ? undefined : restoreArchive(it);
+  if (archive === 'restoring' && it.kind === 'disk-too-small')
+    return [
+      checkMembers(it),
+      ...foundAgain(it, 'the restore has failed', `raise ${it.key} above the size of the restored data`),
+    ];
   if (archive === 'restoring' && it.kind === 'copy-slow') return slowRestore(it);
   return archive !== 'founded' && OF_FOUNDING.includes(it.kind) ? failedFounding(it) : undefined;
 };
