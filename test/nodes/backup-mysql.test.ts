@@ -2,10 +2,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BACKUPS } from '../support/iam/node-policy.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { restoreToEnd } from './restore-to-end.js';
+import { agedCluster } from './support/aged-cluster.js';
+import { mariadbAt } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { healthyAfterBoot } from './support/healthy-after-boot.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
+import { GALERA } from './support/software.js';
 
 const ADDRESSES = ['10.0.1.31', '10.0.1.32', '10.0.1.33'];
 const BACKUP_LOCK = '/run/holdfast-backup.lock';
@@ -203,3 +206,14 @@ describeOnNodes('the backups of a Galera cluster', () => {
     expect(await newest()).toEqual(before);
   });
 }, ['mariadbd', 'mariabackup']);
+
+/** Inserts rows of 1 MB that no archive can compress. */
+const insertRandom = (megabytes: number) =>
+  `insert into t.random (v) select group_concat(random_bytes(1000) separator '') from t.seq_1_to_${megabytes}000 group by seq % ${megabytes};`;
+
+agedCluster(GALERA, {
+  empty: `${mariadbAt('10.0.1.20')} -e 'drop database t'`,
+  outgrow: `mariadb -e "create table t.random (n serial, v mediumblob); ${insertRandom(10).repeat(15)}"`,
+  keepGrowing: `mariadb -e "insert into t.random (v) select random_bytes(1000) from t.seq_1_to_200"`,
+  recoversLive: true,
+});

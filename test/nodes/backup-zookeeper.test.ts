@@ -2,10 +2,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BACKUPS } from '../support/iam/node-policy.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { restoreToEnd } from './restore-to-end.js';
+import { agedCluster } from './support/aged-cluster.js';
 import { fetchCertificate, launchClient, zkCliAt } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
+import { ZOOKEEPER } from './support/software.js';
 
 const ADDRESSES = ['10.0.1.20', '10.0.1.21', '10.0.1.22'];
 
@@ -77,3 +79,7 @@ describeOnNodes('the backups of a ZooKeeper ensemble', () => {
     expect([world.problems, world.denials]).toEqual([[], []]);
   });
 }, ['java']);
+
+agedCluster(ZOOKEEPER, {
+  empty: `printf '%s\\n' 'deleteall /written' 'delete /fill'{0..19} quit | timeout 60 ${zkCliAt(ADDRESSES)}`,
+});

@@ -3,10 +3,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { BACKUPS } from '../support/iam/node-policy.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { restoreToEnd } from './restore-to-end.js';
+import { agedCluster } from './support/aged-cluster.js';
 import { etcdctlAt, fetchCertificate, launchClient } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { nodeProfile } from './support/node-profile.js';
 import { type RealWorld, startRealWorld } from './support/real-world.js';
+import { ETCD } from './support/software.js';
 
 const ADDRESSES = ['10.0.1.20', '10.0.1.21', '10.0.1.22'] as const;
 const ETCDCTL = etcdctlAt(ADDRESSES);
@@ -135,3 +137,5 @@ describeOnNodes('the backups of an etcd cluster', () => {
     expect([world.problems, world.denials]).toEqual([[], []]);
   });
 }, ['etcd', 'etcdctl']);
+
+agedCluster(ETCD, { empty: `${ETCDCTL} del '' --prefix` });

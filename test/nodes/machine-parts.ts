@@ -8,12 +8,16 @@ const EXAMPLES = /valkey|mongodb|nats|nomad|vault/;
 const ARCHIVE = /postgres-(?:archive|damage|expiry|large)/;
 const REPLICAS = /postgres-(?:members|stale)/;
 
+/** CI runs this suite too, but without its aged cluster. */
+export const ETCD_BACKUPS = 'backup.test.ts';
+
 export const POSTGRES_PARTS = ['postgres', 'archive', 'replicas'];
 
 export const MACHINE_PARTS = [...FLAVORS, 'archive', 'replicas', 'examples', 'other'];
 
 /** The part that runs a slow suite, by its file's name. A suite that names several flavors belongs to `other`, which reads all of them. */
 export const machinePartOf = (file: string): string => {
+  if (file === ETCD_BACKUPS) return 'etcd';
   if (ARCHIVE.test(file)) return 'archive';
   if (REPLICAS.test(file)) return 'replicas';
   const [flavor, another] = FLAVORS.filter((name) => file.includes(name));
