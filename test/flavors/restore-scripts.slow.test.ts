@@ -12,7 +12,7 @@ const NODE = `
   unset EPOCHSECONDS SECONDS; EPOCHSECONDS=0 SECONDS=0 Path=/kv From=s3://backups/kv
   sleep() { EPOCHSECONDS=$((EPOCHSECONDS + 20)) SECONDS=$((SECONDS + 20)); echo "$SECONDS" >"$Here/seconds"; }
   timeout() { while [[ $1 == -* || $1 == [0-9]* ]]; do shift; done; "$@"; }
-  df() { echo title; if [[ $* == *avail* ]]; then echo "$(<"$Here/size") $(<"$Here/free") /data"; else cat "$Here/size"; fi; }
+  df() { echo 1M-blocks; if [[ $* == *avail* ]]; then echo "$(<"$Here/size") $(<"$Here/free") /data"; else cat "$Here/size"; fi; }
   chown() { :; }; sync() { :; }; systemctl() { :; }
   curl() { echo "no stub answers curl $*" >&2; return 7; }`;
 /** These follow the scripts' own definitions. */

@@ -14,5 +14,5 @@ report_restore() {
   local size mount
   ! is_restoring || say "restoring $(($(cat "$RestoreLock") - EPOCHSECONDS))"
   [ -e "$NoRoom" ] && [ -n "$(find "$NoRoom" -mmin -1440)" ] && read -r size mount <"$NoRoom" || return 0
-  [ "$(df -m --output=size "$mount" | tr -dc 0-9)" != "$size" ] || say "disk too-small $mount"
+  [ "$(df -m --output=size "$mount" | sed 1d | tr -dc 0-9)" != "$size" ] || say "disk too-small $mount"
 }

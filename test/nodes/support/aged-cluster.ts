@@ -44,7 +44,7 @@ export const agedCluster = (software: Software, subject: AgedSubject): void => {
           flavor: software.properties,
           run: nodeProfile(ID, 'member'),
           instance: { Volumes: { data: { Mount: software.mount, Ebs: { VolumeSize: 1 } } } },
-          properties: { Repair: { Grace: '5m' }, ...properties },
+          properties: { Repair: { Grace: '5m', UnhealthyTimeout: '2m' }, ...properties },
         }),
       );
     const withBackups = async (act: () => Promise<unknown>) => {
