@@ -33,17 +33,20 @@ export function withNeeds(scripts: URL | readonly URL[], read: Read): readonly S
   return [scripts].flat().flatMap(visit);
 }
 
-/** Joins files to one script, without comments and without the functions that it cannot call. A text that lists functions may call all. */
+/**
+ * Joins files to one script, without comments and without the functions that it cannot call. A text that lists functions may call all.
+ * The template's size is limited, so a function also loses its indentation, unless it has a directive for shellcheck.
+ */
 export function buildScript(files: readonly ScriptFile[]): string {
   const units = files.flatMap(unitsOf);
   const called = calledUnits(units);
   return (called.some(({ text }) => LISTS_FUNCTIONS.test(text)) ? units : called)
-    .map(({ text }) => `${text}\n`)
+    .map(({ defines, text, compact }) => `${defines && !text.includes('# shellcheck ') ? compact : text}\n`)
     .join('');
 }
 
 /**
- * Joins scripts and their needs as `buildScript` does, but also without indentation, because user data is limited. A line
+ * Joins scripts and their needs as `buildScript` does, but without any indentation, because user data is limited. A line
  * `# include: x.sh` of a here-document becomes that script, built in the same way.
  *
  * Here `declare -f` keeps no function: a boot script copies its functions into a program, and names the one that the program calls.
