@@ -4,7 +4,7 @@ import type { DescribeResult } from '../../../lib/core/spec/instance-rpc.js';
 import type { Machine, MemoryInstances, PluginCall } from '../../support/memory-instances.js';
 import type { PluginStory } from './story.js';
 
-/** The guarantees of docs/reference/instance-plugins.md in their order, then what every story must end with. */
+/** The guarantees of docs/internals/protocol/orders.md in their order, then what every story must end with. */
 export const PLUGIN_RULES = {
   once: 'an order never creates two instances',
   doubt: 'an order in doubt is not closed early',
