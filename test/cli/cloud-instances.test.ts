@@ -31,6 +31,17 @@ describe('holdfast cloud, commands for one instance', () => {
     expect(ran.exitCode).toBe(0);
   });
 
+  it.each([
+    [['i-1', 'i-2'], 'i-2'],
+    [['i-1'], 'i-1'],
+  ])('takes the leader for --any only if no follower runs: %j', async (ids, id) => {
+    const Instances = ids.map((ID) => instanceView({ ID, ...(ID === 'i-1' && { Leader: true }) }));
+    const leaderFirst = { ...answers, 'Group.DescribeGroup': () => groupView({ Instances }) };
+    expect((await run('cloud terminate --any etcd', { answers: leaderFirst })).out).toBe(
+      `Terminated ${id}\n`,
+    );
+  });
+
   it('reports a job as done only with --job-done', async () => {
     const paramsOf = async (line: string) => (await run(line, { answers })).sent.at(-1)?.params;
     expect(await paramsOf('cloud shut-down i-9 --job-done')).toEqual({ ID: 'i-9', JobDone: true });

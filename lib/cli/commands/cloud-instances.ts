@@ -24,7 +24,9 @@ const chosen = async (context: Context, given: Given, isSpot: boolean): Promise<
   const running = Instances.filter(
     ({ State, Spot, Bucket }) => State === 'running' && (!isSpot || (Spot && Bucket !== 'leaving')),
   );
-  const found = ofGroup === undefined ? running.find(({ Leader }) => Leader) : running[0];
+  // The loss of a leader interrupts the cluster, and `--leader` exists for that.
+  const any = running.find(({ Leader }) => !Leader) ?? running[0];
+  const found = ofGroup === undefined ? running.find(({ Leader }) => Leader) : any;
   if (found !== undefined) return found.ID;
   const lacks = ofGroup === undefined ? 'leader that is known' : `running ${isSpot ? 'Spot ' : ''}instance`;
   throw new Failure('NotFound', `group "${group}" has no ${lacks}; see: holdfast group describe ${group}`);
@@ -32,7 +34,10 @@ const chosen = async (context: Context, given: Given, isSpot: boolean): Promise<
 
 const INSTANCE = { name: 'INSTANCE', help: 'id of an instance' } as const;
 const CHOOSING = [
-  { flags: '--any <group>', help: 'instead of an id: any running instance of this group' },
+  {
+    flags: '--any <group>',
+    help: 'instead of an id: a running instance of this group, a follower if possible',
+  },
   { flags: '--leader <group>', help: 'instead of an id: the leader of this group' },
 ] as const;
 
