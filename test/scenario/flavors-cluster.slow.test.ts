@@ -131,6 +131,34 @@ describe('a group of the flavor cluster', () => {
     await expect(world.commit(changed, { Confirm: true })).rejects.toThrow('cannot take over members');
   });
 
+  story('says which of Stop and Leave a rollout with volumes runs', async (world, sent) => {
+    const kept = (commands = {}) =>
+      pets(ID, ['10.0.1.31', '10.0.1.32', '10.0.1.33'], {
+        plugin: 'cluster',
+        flavor: { ...COMMANDS, ...commands },
+        instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } },
+      });
+    const warningsOf = async (document: ReturnType<typeof kept>) => {
+      const { Warnings } = await world.commit(document, { Confirm: true });
+      await world.settle(ID);
+      return Warnings.join('\n');
+    };
+    const actionsOfRestart = async () => {
+      sent.length = 0;
+      await world.api('Group.Restart', { ID });
+      await world.settle(ID);
+      return sent.filter((action) => ['Stop', 'Leave'].includes(action));
+    };
+    await committed(world);
+    const WITHOUT_STOP = 'a rollout runs neither Leave nor Stop';
+    expect(await warningsOf(kept())).toContain(WITHOUT_STOP);
+    expect(await actionsOfRestart()).toEqual([]);
+    expect(await warningsOf(kept())).not.toContain(WITHOUT_STOP);
+    expect(await warningsOf(kept({ Stop: 'stop' }))).toContain('a rollout runs Stop instead of Leave');
+    expect(await actionsOfRestart()).toEqual(['Stop', 'Stop', 'Stop']);
+    expect(await warningsOf(kept())).toContain(WITHOUT_STOP);
+  });
+
   story('runs no command under observeOnly, and takes its health from EC2', async (world, sent) => {
     const [lost = ''] = await committed(world);
     await world.advance(200);

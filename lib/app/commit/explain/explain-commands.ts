@@ -1,13 +1,26 @@
-import { clusterCommandIn, introducedValues } from '../../../core/access/document-keys.js';
+import { clusterCommandIn, documentValues, introducedValues } from '../../../core/access/document-keys.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 
-/** Warns of new or changed commands that a quorum depends on. */
+/**
+ * Says which command runs before a member that keeps its volumes is terminated. It must stay in the member list, so `Leave` does not
+ * run, even without a `Stop`.
+ */
+const commandOfRollout = (revision: Revision): string | undefined => {
+  const commands = documentValues(revision).map(clusterCommandIn);
+  if (!commands.includes('Leave') || (revision.volumes ?? []).length === 0) return undefined;
+  return commands.includes('Stop')
+    ? 'members keep their volumes, so a rollout runs Stop instead of Leave'
+    : 'members keep their volumes and Stop is not set, so a rollout runs neither Leave nor Stop: set Stop if a member must hand over or refuse first';
+};
+
+/** Warns of new or changed commands that a quorum depends on, and of a change in which of them a rollout runs. */
 export const commandWarnings = (before: Revision | undefined, revision: Revision): readonly string[] => {
   const names = introducedValues(before, revision).flatMap((value) => clusterCommandIn(value) ?? []);
-  if (names.length === 0) return [];
+  const inRollout = commandOfRollout(revision);
   const reach =
     before === undefined ? '' : '; a changed command reaches all members at once, without a canary';
-  return [
-    `the cluster's quorum and data depend on your commands (${names.sort().join(', ')})${reach}. Check the member list with holdfast flavor healthy ${revision.spec.id}`,
-  ];
+  const depends = `the cluster's quorum and data depend on your commands (${names.sort().join(', ')})${reach}. Check the member list with holdfast flavor healthy ${revision.spec.id}`;
+  const isNews =
+    names.includes('Leave') || names.includes('Stop') || inRollout !== (before && commandOfRollout(before));
+  return [...(names.length > 0 ? [depends] : []), ...(inRollout !== undefined && isNews ? [inRollout] : [])];
 };
