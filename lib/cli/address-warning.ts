@@ -6,4 +6,4 @@ export const MOVE_STEPS = 'docs/reference/options.md#move-a-statefulgroup';
  * local cloud accepts it.
  */
 export const addressWarning = (addresses: readonly string[]): string =>
-  `on AWS the deployment would fail and roll back, because another network interface holds ${addresses.join(', ')}. Choose free addresses, or follow ${MOVE_STEPS} if you have moved or renamed a construct`;
+  `on AWS the deployment would fail and roll back, because another network interface holds ${addresses.join(', ')}. If you have moved or renamed a construct, follow ${MOVE_STEPS} to keep its data. Otherwise choose free addresses`;

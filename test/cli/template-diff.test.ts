@@ -470,6 +470,7 @@ describe('group diff of a template whose members change', () => {
     expect(out).toContain(
       'would fail and roll back, because another network interface holds 10.0.1.10, 10.0.1.11',
     );
+    expect(out).toMatch(/renamed a construct.*Otherwise choose free addresses/);
     expect(out).not.toContain('replaced');
   });
 

@@ -44,6 +44,7 @@ const PHRASES: readonly (readonly [RegExp, (whole: string, first: string, second
     /\b(\d{1,6}) unhealthy, or gone within 10 minutes, more than (\d{1,6}) in a group/g,
     (_, count, limit) => `${count} instances failed within 10 minutes; the limit is ${limit} in a group`,
   ],
+  [/(?<![\d,.]|of |to )1 instances\b/g, () => instances(1)],
 ];
 
 /** A message without the planner's shorthand. */

@@ -19,6 +19,11 @@ it.each([
     'cannot destroy i-1: quorum is lost: x; recover it with holdfast flavor recover kv',
     'cannot terminate i-1: quorum is lost: x',
   ],
+  ['destroyed by a user with 1 instances', 'destroyed by a user with 1 instance'],
+  [
+    'Adding 1 instances to 1,001 instances, 0.1 instances, 0 of 1 instances',
+    'Adding 1 instance to 1,001 instances, 0.1 instances, 0 of 1 instances',
+  ],
   ['rolling; waits: the next step', 'rolling; in progress'],
   ['waits: 2 new to become healthy', 'waiting for 2 new instances to become healthy'],
   ['waits: launch 3: no capacity', 'waiting to launch 3 instances: no capacity'],

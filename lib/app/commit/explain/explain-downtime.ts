@@ -15,7 +15,7 @@ const drainLine = ({ before, revision: { spec } }: CommitEffects): string | unde
   if (allocation.kind === 'size' || allocation.logicalIds.length !== 1) return undefined;
   if (before?.targetGroups === undefined || before.spec.allocation.kind === 'size') return undefined;
   return before.spec.allocation.logicalIds.join() === allocation.logicalIds.join()
-    ? "The only pet is down for its whole drain, and until its successor is healthy: to shorten that, lower the target group's deregistration delay, which is 300 s by default"
+    ? "The only pet is down for its whole drain, and until its successor is healthy. The drain lasts for the target group's deregistration delay: StatefulGroup sets 10 s, and ELB's own default is 300 s"
     : undefined;
 };
 

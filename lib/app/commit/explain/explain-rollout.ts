@@ -37,5 +37,5 @@ const fateOf = ({ record, revision, rollsAnew, changed }: RolloutChange): string
 
 const strategyOf = ({ revision, outdated }: RolloutChange): string | undefined =>
   outdated > 0 && revision.spec.updating.strategy === 'opportunistic'
-    ? `Strategy is opportunistic: ${outdated} instances stay as they are until they are replaced for another reason`
+    ? `Strategy is opportunistic: ${outdated === 1 ? '1 instance stays as it is until it is' : `${outdated} instances stay as they are until they are`} replaced for another reason`
     : undefined;
