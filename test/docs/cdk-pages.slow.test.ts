@@ -1,22 +1,12 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../architecture/source-files.js';
-import { messagesOf } from '../support/cdk-assembly.js';
-import { runCdkApp } from '../support/run-cdk-app.js';
+import { follow } from './follow-cdk-page.js';
 import { type Reader, type Step, startReader } from './reader.js';
-import { isRunAsTask, TASKS_OF_CDK } from './shell-commands.js';
+import { TASKS_OF_CDK } from './shell-commands.js';
 
-const SYNTH = 'npx cdk synth --quiet\n';
 const DEPLOY = ['cloud', 'deploy', 'cdk.out/Prod.template.json'];
-
-/** The text that a diff removes or keeps, or that it adds or keeps. */
-const sideOf = (diff: string, sign: '-' | '+') =>
-  diff
-    .split(/(?<=\n)/)
-    .filter((line) => line.startsWith(sign) || line.startsWith(' '))
-    .map((line) => line.slice(1))
-    .join('');
 
 /** What a reader has after one section of a page. */
 interface Outcome {
@@ -25,25 +15,6 @@ interface Outcome {
   readonly sizes: readonly number[];
   /** After the section's CLI form, the result of a deployment of the app that lacks it. */
   readonly stale?: Step;
-}
-
-/** Saves each `js` block as the app, applies each `diff` block to it, and runs each `sh` block. */
-async function follow(reader: Reader, page: string, section: string): Promise<void> {
-  const app = join(reader.folder, 'app.mjs');
-  for (const [, language, text = ''] of section.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)) {
-    if (language === 'js') writeFileSync(app, text);
-    if (language === 'diff') {
-      const parts = readFileSync(app, 'utf8').split(sideOf(text, '-'));
-      expect(parts, text).toHaveLength(2);
-      writeFileSync(app, parts.join(sideOf(text, '+')));
-    }
-    if (language !== 'sh' || !isRunAsTask(`docs/tasks/${page}`, text)) continue;
-    for (const [index, commands] of text.split(SYNTH).entries()) {
-      if (index > 0)
-        expect(messagesOf(runCdkApp(app, join(reader.folder, 'cdk.out')), 'warning')).toEqual([]);
-      expect(await reader.paste(commands)).toBe('');
-    }
-  }
 }
 
 const of = (group: string, instances: Step['instances'] = []) =>

@@ -29,6 +29,9 @@ export const TASKS_OF_PROVIDERS = ['write-an-instance-plugin.md'];
 /** Task pages that build one CDK app, in this order. `cdk-pages.slow.test.ts` runs them. */
 export const TASKS_OF_CDK = ['production-cluster.md', 'day-two.md'];
 
+/** The task page with an app of its own. `single-server.slow.test.ts` runs it. */
+export const SINGLE_SERVER = 'single-server.md';
+
 /** Whether a test runs a shell block of a task page. A block that cannot run locally begins with `# Needs AWS`. */
 export const isRunAsTask = (page: string, block: string): boolean =>
   page.startsWith('docs/tasks/') &&

@@ -8,7 +8,13 @@ import { parseDocument } from '../../lib/config/parse-document.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
 import { ROOT } from '../architecture/source-files.js';
 import { type Reader, type Step, startReader } from './reader.js';
-import { isRunAsTask, shellBlocks, TASKS_OF_CDK, TASKS_OF_PROVIDERS } from './shell-commands.js';
+import {
+  isRunAsTask,
+  SINGLE_SERVER,
+  shellBlocks,
+  TASKS_OF_CDK,
+  TASKS_OF_PROVIDERS,
+} from './shell-commands.js';
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 const fileOf = (name: string): string => name.replace(/#.*/, '');
@@ -336,13 +342,18 @@ const contains = (whole: unknown, part: unknown): boolean =>
 describe('the task pages', () => {
   it('are all covered', () => {
     expect(readdirSync(join(ROOT, 'docs/tasks')).sort()).toEqual(
-      [...new Set(Object.keys(TASKS).map(fileOf)), ...TASKS_OF_CDK, ...TASKS_OF_PROVIDERS].sort(),
+      [
+        ...new Set(Object.keys(TASKS).map(fileOf)),
+        ...TASKS_OF_CDK,
+        SINGLE_SERVER,
+        ...TASKS_OF_PROVIDERS,
+      ].sort(),
     );
   });
 
   it('have no commands outside the sections that are run', () => {
     expect(readdirSync(join(ROOT, 'docs/tasks')).flatMap(commandsOf).sort()).toEqual(
-      [...Object.keys(TASKS), ...TASKS_OF_CDK].flatMap(commandsOf).sort(),
+      [...Object.keys(TASKS), ...TASKS_OF_CDK, SINGLE_SERVER].flatMap(commandsOf).sort(),
     );
   });
 
