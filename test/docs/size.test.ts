@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { sourceFiles } from '../architecture/source-files.js';
 
-/** Outside `docs/internals`. The words are those of release 0.10.0. */
-const MAX_MANUAL = { pages: 50, words: 82_231 };
+/** Outside `docs/internals`. The words are those of release 0.11.0. */
+const MAX_MANUAL = { pages: 47, words: 82_200 };
+/** Rarer limits belong in `docs/internals/protocol.md`. */
+const MAX_KNOWN_LIMITS = 30;
 const MAX_INTERNALS_WORDS = 55_000;
 /** All Markdown of the repository, so that moving a page out of `docs` gains nothing. */
 const MAX_MARKDOWN_WORDS = 160_000;
@@ -29,6 +31,13 @@ it('keeps the manual from growing', () => {
   expect(pages.map(({ path }) => path)).toContain('docs/reference/config.md');
   expect(pages.length).toBeLessThanOrEqual(MAX_MANUAL.pages);
   expect(wordCount(pages.map(({ text }) => text).join('\n'))).toBeLessThanOrEqual(MAX_MANUAL.words);
+});
+
+it(`lists at most ${MAX_KNOWN_LIMITS} known limits`, () => {
+  const page = readFileSync(new URL('../../docs/start/limits.md', import.meta.url), 'utf8');
+  const limits = page.match(/^ *(?:[-*]|\d+\.) .+$/gm) ?? [];
+  expect(limits[0]).toContain('has not run on AWS');
+  expect(limits.length).toBeLessThanOrEqual(MAX_KNOWN_LIMITS);
 });
 
 it.each([
