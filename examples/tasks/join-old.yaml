@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/holdfast.schema.json
-# Stands in for a cluster that was set up by hand. See docs/tasks/join.md.
+# Stands in for a cluster that was set up by hand. See docs/tasks/migrate.md.
 groups:
   old-directory:
     Properties:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/holdfast.schema.json
-# Three etcd members that join a running cluster. See docs/tasks/join.md.
+# Three etcd members that join a running cluster. See docs/tasks/migrate.md.
 groups:
   directory:
     Properties:

@@ -118,7 +118,7 @@ until npx holdfast volume ls postgres | grep '36 GiB'; do sleep 10; done
       expect(step(/^volume ls/).out).toContain('10.0.1.81');
     },
   },
-  'migrate.md': {
+  'migrate.md#From Auto Scaling': {
     check: async ({ running, step, json }) => {
       const moved = ids(running('forum', /^import move /));
       expect(moved).toHaveLength(4);
@@ -204,7 +204,7 @@ until npx holdfast volume ls postgres | grep '36 GiB'; do sleep 10; done
       await plane.until('board runs', async () => running('board').length === 2);
     },
   },
-  'join.md': {
+  'migrate.md#Take over a running cluster': {
     check: async ({ running, events }) => {
       expect((await events('directory')).filter((name) => name === 'cluster.retired')).toHaveLength(3);
       expect(running('directory')).toHaveLength(3);
@@ -332,7 +332,7 @@ until npx holdfast volume ls postgres | grep '36 GiB'; do sleep 10; done
 };
 
 /** These pages create their own document: one imports it, and one needs the reader's flavor. */
-const OWN_DOCUMENT = ['migrate.md', 'write-a-flavor.md'];
+const OWN_DOCUMENT = ['migrate.md#From Auto Scaling', 'write-a-flavor.md'];
 
 const contains = (whole: unknown, part: unknown): boolean =>
   typeof part === 'object' && part !== null && !Array.isArray(part)

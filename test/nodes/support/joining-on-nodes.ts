@@ -11,7 +11,7 @@ const OLD = ['10.0.1.5', '10.0.1.6', '10.0.1.7'];
 /** InnoDB writes this file at its shutdown, and a pipe without a reader blocks it. */
 const HANG_AT_SHUTDOWN = 'mkfifo -m 666 /var/lib/mysql/ib_buffer_pool.incomplete';
 
-/** A group takes over a cluster that was set up by hand, as docs/tasks/join.md says. */
+/** A group takes over a cluster that was set up by hand, as docs/tasks/migrate.md says. */
 export const joiningOnNodes = (software: Software): void => {
   const title = `${software.flavor} that runs already`;
   describeOnNodes(
