@@ -11,7 +11,7 @@ const EVERY_SECONDS = 150;
 
 /** The share of the volume that outlasts a failing archive, according to the manual. */
 const FREE_PERCENT = Number(
-  /keep (\d+)% of the volume available/.exec(
+  /keep (\d+)% of the volume/i.exec(
     readFileSync(new URL('../../../docs/tasks/postgres-restore.md', import.meta.url), 'utf8'),
   )?.[1],
 );
