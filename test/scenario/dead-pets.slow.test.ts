@@ -26,6 +26,7 @@ const ID = 'db';
 const CHECK = { HealthCheck: { HTTP: { Port: 80 } } };
 const STOP = { flavor: { ...CHECK, StopCommand: { Command: 'stop' } } };
 const ETCD = { plugin: 'etcd', flavor: { DataDir: '/data/etcd' } };
+const SHARDS = { plugin: 'cluster', flavor: { ...COMMANDS, Stop: 'stop', Quorum: 'shards' } };
 const STUCK = { kind: 'stuck-shutdown', ms: 2_220_000 } as const;
 
 const startGroup = async (world: World, { plugin, flavor = CHECK, timeout = '2m', ...shape }: Shape) => {
@@ -108,6 +109,7 @@ describe('a dead pet loses its power after a minute of shutdown', () => {
     ['a failed host behind a load balancer', { isBalanced: true }, 'system', 370],
     ['a failed host with a StopCommand', { ...STOP, timeout: '5m' }, 'system', 760],
     ['the host of an etcd member', ETCD, 'system', 410],
+    ['the host of a member whose shards have replicas', SHARDS, 'system', 410],
     [
       "the host of PostgreSQL's primary",
       { plugin: 'postgres', flavor: POSTGRES_KEYS, timeout: '5m' },
@@ -201,6 +203,29 @@ describe('a pet that needs three minutes to save its data keeps its power', () =
     ['as a member with Stop', { plugin: 'cluster', flavor: { ...COMMANDS, Stop: 'stop' } }, kill],
     ['if it is silent and has a StopCommand', { ...STOP, isBalanced: true }, cutOff],
     ['if it is cut off and has no HealthCheck', { flavor: {}, isBalanced: true }, cutOff],
+    [
+      'if it is silent and has the only copy of a shard',
+      SHARDS,
+      (it) => {
+        it.world.cloud.ssm.useNodes({
+          managed: it.nodes.managed,
+          runOnNode: async (...call) => {
+            const output = await it.nodes.runOnNode(...call);
+            return { ...output, stdout: output.stdout.replace('"Complete":true', '"Complete":false') };
+          },
+        });
+        cutOff(it);
+      },
+    ],
+    [
+      'if only its last check is lost',
+      { isBalanced: true },
+      async (it) => {
+        it.failingTargets.add(it.id);
+        await it.world.advance(130);
+        it.world.faults.add({ kind: 'command-lost', forMs: 70_000 });
+      },
+    ],
     [
       'if its checks are denied',
       { isBalanced: true },

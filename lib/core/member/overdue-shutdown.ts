@@ -1,6 +1,7 @@
 /** Which shutdowns Holdfast ends, so that a pet's successor gets its address and volumes (docs/internals/protocol/members.md#forced-terminations). */
 
 import type { Instant } from '../base/ids.js';
+import type { ClusterView } from '../cluster/cluster.js';
 import type { Revision } from '../spec/group-spec.js';
 import type { InstanceRecord } from './instance.js';
 import { hangsInShutdown } from './standing.js';
@@ -11,7 +12,10 @@ export type Haste = 'force' | 'power-off';
 /** A living machine usually shuts down in seconds. EC2 waits about four minutes for a dead one. */
 const POWER_OFF_AFTER_MS = 60_000;
 
-type Declared = Pick<Revision, 'spec' | 'quorum'>;
+interface ShutdownFacts {
+  readonly revision: Pick<Revision, 'spec' | 'quorum'>;
+  readonly cluster?: ClusterView | undefined;
+}
 
 /** The instance is shutting down, and its logical ID gets no new instance until then. */
 export const blocksSuccessor = (
@@ -34,28 +38,41 @@ const isTerminatedAsFailed = ({
   destroyedByUs && !standby && health === 'unhealthy' && !excused && provider === undefined;
 
 /**
+ * A stop command shows that a pet needs a clean shutdown. A quorum's member needs none, because its peers have the data. In a sharded
+ * store, the member list must confirm that.
+ */
+const canSkipShutdown = (
+  { revision: { quorum }, cluster }: ShutdownFacts,
+  hasStopCommand: () => boolean,
+): boolean => {
+  if (quorum === undefined) return !hasStopCommand();
+  return !quorum.sharded || (cluster?.kind === 'read' && cluster.isComplete === true);
+};
+
+/**
  * Silence is weak evidence for a member that has never been healthy, or that only a user's report calls unhealthy: its agent may be at
- * fault. A stop command shows that the pet needs a clean shutdown, unless its peers have the data.
+ * fault.
  */
 const mayLosePower = (
   { lifeless, everHealthy, reported }: InstanceRecord,
-  { quorum }: Declared,
+  facts: ShutdownFacts,
   hasStopCommand: () => boolean,
 ): boolean =>
   lifeless !== undefined &&
   everHealthy &&
   reported === undefined &&
-  (lifeless === 'host' || quorum !== undefined || !hasStopCommand());
+  (lifeless === 'host' || canSkipShutdown(facts, hasStopCommand));
 
 /** How to end the member's shutdown now; `undefined` if it is left alone. A pet that is shutting down is polled, so this sets no timer. */
 export const hasteFor = (
   member: InstanceRecord,
-  declared: Declared,
+  facts: ShutdownFacts,
   hasStopCommand: () => boolean,
   now: Instant,
 ): Haste | undefined => {
-  if (member.forced || !blocksSuccessor(member, declared) || !isTerminatedAsFailed(member)) return undefined;
+  if (member.forced || !blocksSuccessor(member, facts.revision) || !isTerminatedAsFailed(member))
+    return undefined;
   if (now < (member.endingSince ?? now) + POWER_OFF_AFTER_MS) return undefined;
-  if (mayLosePower(member, declared, hasStopCommand)) return 'power-off';
+  if (mayLosePower(member, facts, hasStopCommand)) return 'power-off';
   return hangsInShutdown(member, now) ? 'force' : undefined;
 };

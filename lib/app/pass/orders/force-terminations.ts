@@ -14,17 +14,12 @@ const REASONS: Readonly<Record<Haste, string>> = {
 
 /** Ends the overdue shutdowns of failed pets. The calls need no order: they are idempotent, and follow from the stored records. */
 export const forceTerminations = async (state: PassState): Promise<void> => {
-  const { group, revision, records, runtime } = state;
+  const { group, records, runtime } = state;
   const now = runtime.clock.now();
   if (group.watch !== 'watched' || freezeInForce(group, now) !== undefined) return;
   const due: Record<Haste, InstanceId[]> = { 'power-off': [], force: [] };
   for (const member of records) {
-    const haste = hasteFor(
-      member,
-      revision,
-      () => drainSteps(state, { instance: member.id }).length > 0,
-      now,
-    );
+    const haste = hasteFor(member, state, () => drainSteps(state, { instance: member.id }).length > 0, now);
     if (haste !== undefined) due[haste].push(member.id);
   }
   const unskipped = await terminateAgain(state, due['power-off'], 'power-off');
