@@ -42,12 +42,20 @@ export const withAlarmClock = (group: GroupRecord, status: GroupStatus, now: Ins
   return alarmingSince === troubledSince(status) ? status : { ...status, alarmingSince };
 };
 
-/** Adds the time since which the rollout has raised its alarm. The sweep tells by it which group has raised that alarm first. */
+const raisesRolloutAlarm = ({ rollout }: Pick<GroupStatus, 'rollout'>): boolean =>
+  rollout?.problem !== undefined && alarmOf(rollout.problem) === 'RolloutsStuck';
+
+/**
+ * Adds the time since which the rollout has raised its alarm. The sweep tells by it which group has raised that alarm first. A problem
+ * that an earlier release has stored gets no time, so that an upgrade sends no message.
+ */
 export const withRolloutClock = <Part extends Pick<GroupStatus, 'rollout'>>(
-  before: GroupStatus,
+  before: Pick<GroupStatus, 'rollout'>,
   part: Part,
   now: Instant,
-): Part =>
-  part.rollout?.problem && alarmOf(part.rollout.problem) === 'RolloutsStuck'
-    ? { ...part, rollout: { ...part.rollout, alarmingSince: before.rollout?.alarmingSince ?? now } }
+): Part => {
+  const alarmingSince = raisesRolloutAlarm(before) ? before.rollout?.alarmingSince : now;
+  return alarmingSince !== undefined && raisesRolloutAlarm(part)
+    ? { ...part, rollout: { ...part.rollout, alarmingSince } }
     : part;
+};
