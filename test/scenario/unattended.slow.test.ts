@@ -3,6 +3,7 @@
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { JsonObject } from '../../lib/core/base/json.js';
+import { softwareOf } from '../../lib/local/models/software.js';
 import { holdfast } from '../advice/operator.js';
 import { refusing, start } from '../advice/story.js';
 import { scenario } from '../support/scenario/scenario.js';
@@ -219,24 +220,30 @@ describe('ImagesFrom', () => {
 });
 
 describe('a pet whose volumes are renamed for each drill', () => {
+  const drill = async (world: World, ...names: readonly string[]) => {
+    const Volumes = Object.fromEntries(names.map((it) => [it, { Mount: `/${it}`, Ebs: { VolumeSize: 20 } }]));
+    await world.commit(pets('drill', ['10.0.1.94'], { instance: { Volumes } }), { Confirm: true });
+    await minutes(world, 3);
+    const own = world.cloud.ec2.volumes().filter(({ tags }) => `${tags['holdfast.volume']}` in Volumes);
+    expect(
+      own.filter(({ attachment }) => attachment),
+      names.join(),
+    ).toHaveLength(2);
+    const script = softwareOf(world.members('drill')[0]?.userData).find(({ flavor }) => flavor === 'disks');
+    for (const { id, attachment } of own)
+      expect(script?.settings.Disks).toContain(`${id}:${attachment?.device.at(-1)}:`);
+    await world.api('Group.Destroy', { ID: 'drill' });
+    await minutes(world, 3);
+  };
+
   scenario(
-    'gets both volumes after its old names have used every device letter',
+    'gets both volumes after its old names have used every device letter, even two that have had the same one',
     async (world) => {
-      for (let drill = 1; drill <= 7; drill += 1) {
-        const Volumes = Object.fromEntries(
-          ['data', 'log'].map((it) => [`${it}${drill}`, { Mount: `/${it}`, Ebs: { VolumeSize: 20 } }]),
-        );
-        await world.commit(pets('drill', ['10.0.1.94'], { instance: { Volumes } }), { Confirm: true });
-        await minutes(world, 3);
-        const own = world.cloud.ec2.volumes().filter(({ tags }) => `${tags['holdfast.volume']}` in Volumes);
-        expect(
-          own.filter(({ attachment }) => attachment),
-          `drill ${drill}`,
-        ).toHaveLength(2);
-        await world.api('Group.Destroy', { ID: 'drill' });
-        await minutes(world, 3);
-        for (const { id } of own) world.others.deleteVolume(id);
-      }
+      for (let count = 1; count <= 7; count += 1) await drill(world, `data${count}`, `log${count}`);
+      const { volumes = [] } = await world.record('drill');
+      const newest = volumes.at(-1);
+      const sharing = volumes.filter(({ letter }) => letter === newest?.letter).map(({ name }) => name);
+      await drill(world, ...sharing);
     },
     OPTIONS,
   );

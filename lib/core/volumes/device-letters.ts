@@ -18,3 +18,13 @@ export const freeLetters = (
     .filter((letter) => !inUse.some((it) => it.letter === letter))
     .sort((one, other) => lastUse(one) - lastUse(other));
 };
+
+/**
+ * The device letter of a volume among all volumes of one instance, oldest first. An old name can be declared again beside the volume that
+ * has reused its letter. The newer one then gets a letter that the instance does not use.
+ */
+export const letterAmong = (volume: VolumeRecord, all: readonly VolumeRecord[]): string => {
+  const moved = all.filter(({ letter }, at) => all.findIndex((it) => it.letter === letter) < at);
+  const unused = [...LETTERS].filter((letter) => !all.some((it) => it.letter === letter));
+  return unused[moved.findIndex(({ id }) => id === volume.id)] ?? volume.letter;
+};
