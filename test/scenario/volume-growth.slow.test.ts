@@ -334,6 +334,30 @@ describe('a group whose volumes have grown', () => {
     expect(sizes(world, 'restored')).toEqual([34, 34, 34]);
   });
 
+  story("plans a restored cluster's new member at its peers' size", spec('postgres'), async (world) => {
+    await fill(world);
+    const Ebs = { ...GROWING, SnapshotId: world.others.snapshotVolume(volumes(world)[0]?.id ?? '') };
+    await destroy(world, ID);
+    const three = spec('postgres', Ebs, { name: 'restored' });
+    expect(await plan(world, three)).toContain(`3 volumes "restored" of the size of ${Ebs.SnapshotId}`);
+    await converge(world, three);
+    const four = spec('postgres', Ebs, { name: 'restored', ids: [...PET_ADDRESSES, '10.0.1.23'] });
+    expect(await plan(world, four)).toContain('1 volume "restored" (34 GiB gp3) for 10.0.1.23: about $2.72');
+  });
+
+  story('gives that size to members that are added when it returns', spec('etcd'), async (world) => {
+    await fill(world);
+    await destroy(world, ID);
+    const five = spec('etcd', GROWING, { ids: [...PET_ADDRESSES, '10.0.1.23', '10.0.1.24'] });
+    const planned = await plan(world, five);
+    await world.commit(five);
+    await world.advance(5 * MINUTES);
+    expect([sizes(world), planned]).toEqual([
+      Array(5).fill(34),
+      expect.stringContaining('Creating 2 volumes "data" (34 GiB gp3)'),
+    ]);
+  });
+
   for (const VolumeType of ['gp3', 'st1'])
     story(
       `is restored from a small snapshot to a large ${VolumeType} volume`,
