@@ -95,9 +95,12 @@ describe('the notice of parameters that are not in effect', () => {
       'OK',
       0,
     ]);
-    world.cloud.ssm.useNodes(world.software());
-    await world.advance(120);
-    expect(await shown(world, 'status')).not.toContain(NOTICE);
+    // The archive's proof starts a pass only every five minutes, so the sweep has to notice some of these changes.
+    for (const isIgnored of [false, true, false, true, false]) {
+      world.cloud.ssm.useNodes(isIgnored ? scriptedNodes(world.software(), ignoring) : world.software());
+      await world.advance(120);
+      expect((await shown(world, 'status')).includes(NOTICE)).toBe(isIgnored);
+    }
     expect(withNotice).toBeLessThanOrEqual((await passes()) + 1);
   });
 });
