@@ -71,7 +71,7 @@ export const isAbandoned = async (runtime: Reading, other: VoterGroup): Promise<
 };
 
 /** Whether the group's members are in the member list, or can enter it. A copy that needs `Join` and lacks it only waits. */
-export const mayBeListed = (runtime: Pick<Runtime, 'flavors'>, voters: VoterGroup): boolean => {
+export const mayBeInMemberList = (runtime: Pick<Runtime, 'flavors'>, voters: VoterGroup): boolean => {
   const { spec } = voters.revision;
   const needsJoin = runtime.flavors.find(spec.flavor.plugin)?.sharing?.(spec.flavor.properties)?.needsJoin;
   return !needsJoin || oldMembers(runtime, spec).length > 0 || hasJoined(voters);

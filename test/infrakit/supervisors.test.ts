@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HealthChecks, HealthReport } from '../../lib/core/member/instance.js';
-import { afterCheck, isProved } from '../../lib/core/rollout/prove.js';
+import { afterCheck, hasEnoughHealthyChecks } from '../../lib/core/rollout/prove.js';
 import {
   destroyed,
   healthy,
@@ -17,13 +17,13 @@ const ILL: HealthReport = { health: 'unhealthy', reason: 'impaired' };
 
 /** How many checks, ten seconds apart, it takes to prove an instance that answers these in turn and then is well. */
 const checksUntilProved = (
-  updating: Parameters<typeof isProved>[1],
+  updating: Parameters<typeof hasEnoughHealthyChecks>[1],
   ...reports: readonly HealthReport[]
 ): number => {
   let checks: HealthChecks | undefined;
   for (let asked = 1; asked <= 20; asked += 1) {
     checks = afterCheck(checks, reports[asked - 1] ?? WELL, NOON + asked * 10 * SECOND);
-    if (isProved(checks, updating)) return asked;
+    if (hasEnoughHealthyChecks(checks, updating)) return asked;
   }
   return Number.POSITIVE_INFINITY;
 };

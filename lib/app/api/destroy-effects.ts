@@ -8,7 +8,7 @@ import type { Result } from '../api-types.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import { clusterPlace, foundingPath, oldMembers } from '../health/ended-cluster.js';
 import { loadRevision } from '../load-revision.js';
-import { mayBeListed, otherRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
+import { mayBeInMemberList, otherRevisions, otherVoterGroups, runSameSoftware } from '../other-groups.js';
 import type { Runtime } from '../runtime.js';
 
 type Effects = Pick<Result<'Group.Destroy'>, 'Warnings' | 'RisksQuorum' | 'KeepsParameters'>;
@@ -27,7 +27,7 @@ export const destroyEffects = async (
   const others = await otherVoterGroups(runtime, revision, revisions);
   const stays = (it: VoterGroup) => it.group.watch !== 'destroying' && !together.includes(it.group.id);
   const partners = others.filter((it) => runSameSoftware(runtime, revision, it.revision));
-  const staying = partners.filter((it) => stays(it) && listedOf(it) > 0 && mayBeListed(runtime, it));
+  const staying = partners.filter((it) => stays(it) && listedOf(it) > 0 && mayBeInMemberList(runtime, it));
   const risk = quorumRisk(runtime, own, [own, ...partners.filter((it) => !stays(it))], staying);
   const continues = staying.some(hasJoined);
   const dependents = revisions.filter(

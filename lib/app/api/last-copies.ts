@@ -29,7 +29,7 @@ export const lossOfNaming = async (
 /** A live member stays until its `Leave` succeeds. A failed one is terminated on request, even if the member list is not complete. */
 const failedWithShards = async (runtime: Runtime, record: GroupRecord, ids: readonly string[]) =>
   membersWithData(await runtime.store.instances(record.id))
-    .filter((it) => ids.includes(it.id) && it.health !== 'healthy' && !openCopy(it) && !hasVolumes(it))
+    .filter((it) => ids.includes(it.id) && it.health !== 'healthy' && !openCopy(it) && !hasOwnVolumes(it))
     .map(({ id }) => id);
 
 const lastShardWarning = (ids: readonly InstanceId[]): string =>
@@ -57,7 +57,7 @@ const lastCopies = async (
     ...record.destroying.map(({ instance }) => instance),
     ...terminatingInstances(record.orders),
   ]);
-  if (!copies.some(({ id }) => ids.includes(id)) || copies.some((it) => !ending.has(it.id) || hasVolumes(it)))
+  if (!copies.some(({ id }) => ids.includes(id)) || copies.some((it) => !ending.has(it.id) || hasOwnVolumes(it)))
     return [];
   const healthy = copies.filter(({ health }) => health === 'healthy').length;
   // A working cluster replaces one member at a time, and each successor copies the data.
@@ -69,7 +69,7 @@ const lastCopies = async (
 };
 
 /** The group's record may list a volume of an earlier member. Earlier releases did not store a member's volume IDs. */
-const hasVolumes = ({ disks }: InstanceRecord): boolean => disks !== undefined && disks.volumes?.length !== 0;
+const hasOwnVolumes = ({ disks }: InstanceRecord): boolean => disks !== undefined && disks.volumes?.length !== 0;
 
 const hasCopyInOtherGroup = async (
   runtime: Runtime,

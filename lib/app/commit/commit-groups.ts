@@ -21,7 +21,7 @@ import { type Proposal, proposeCommit } from './propose-commit.js';
 import { requireConfirmed } from './require-confirmed.js';
 import { newestSignature, requireSigned } from './require-signed.js';
 import { admissionText } from './signed-record.js';
-import { isApplied, isStale } from './upload-order.js';
+import { isApplied, isSupersededUpload } from './upload-order.js';
 import { warnCannotJoin } from './warn-cannot-join.js';
 import { warnUnmanaged } from './warn-unmanaged.js';
 import { writeAll } from './write-all.js';
@@ -115,7 +115,7 @@ export const commitOne = async (
       await wakeGroup(runtime, id);
       return before as unknown as Committed;
     }
-    if (await isStale(runtime, proposal.record, request.origin))
+    if (await isSupersededUpload(runtime, proposal.record, request.origin))
       return { ...committedOf(proposal), Plan: 'Noop', Changed: false };
     if (!holdsFor(request.basis, proposal.record)) throw new StaleBasisError(id);
     const issues = [...groupIssues(runtime, request, proposal)];

@@ -27,7 +27,7 @@ export const isApplied = (record: GroupRecord | undefined, origin: Origin): bool
 };
 
 /** Like `isApplied`, but asks the bucket where the sequencers are unordered. The record must have been read before the call. */
-export const isStale = async (
+export const isSupersededUpload = async (
   { bucket }: Pick<Runtime, 'bucket'>,
   record: GroupRecord | undefined,
   origin: Origin,

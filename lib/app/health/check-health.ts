@@ -6,7 +6,7 @@ import { withReported } from '../../core/member/reported.js';
 import { bootDeadline } from '../../core/member/standing.js';
 import { terminatingInstances } from '../../core/order.js';
 import { expectedBoot, secondsToCheck } from '../../core/rollout/check-pace.js';
-import { afterCheck, isProved } from '../../core/rollout/prove.js';
+import { afterCheck, hasEnoughHealthyChecks } from '../../core/rollout/prove.js';
 import { isRolling } from '../../core/rollout.js';
 import { runtimeFor } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
@@ -80,7 +80,7 @@ export const checkHealth = async (runtime: Runtime, check: HealthCheck): Promise
   };
   const isDue = next.some(
     (record) =>
-      (record.checks !== undefined && isProved(record.checks, updating)) ||
+      (record.checks !== undefined && hasEnoughHealthyChecks(record.checks, updating)) ||
       now >=
         Math.max(bootDeadline(record, patience), graceAfterCopy(record, patience.graceSeconds * 1000, now)),
   );

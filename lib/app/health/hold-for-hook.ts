@@ -5,7 +5,7 @@ import { type GroupEvent, groupEvent } from '../../core/group/group-event.js';
 import {
   answerTo,
   type BegunWait,
-  hasBegun,
+  hasHookWaitBegun,
   hookEnd,
   isWaiting,
   serviceHookState,
@@ -69,7 +69,7 @@ export const holdForHook = async (
     const { timeoutSeconds } = hook;
     const begun = await mapInFlight(AT_ONCE, unasked, async ({ record }) => {
       if (ending === undefined || ending.has(record.id) || frozen.has(record.id)) return [];
-      if (hasBegun(record.serviceWait)) return [{ record, wait: record.serviceWait }];
+      if (hasHookWaitBegun(record.serviceWait)) return [{ record, wait: record.serviceWait }];
       const wait: BegunWait = { token: runtime.random.id(), timeoutSeconds, at: now };
       return (await runtime.store.putHook(group, record.id, 'serviceWait', wait, undefined))
         ? [{ record, wait }]

@@ -1,6 +1,6 @@
 import { ConflictError } from '../../core/base/errors.js';
 import type { GroupId, Instant } from '../../core/base/ids.js';
-import { mayBeListed } from '../../core/cluster/cluster.js';
+import { justTerminatedMember } from '../../core/cluster/cluster.js';
 import { beforeNextObservation, despiteCommand } from '../../core/group/fields.js';
 import type { GroupChange } from '../../core/group/group-change.js';
 import { FAR_AWAY, type GroupRecord } from '../../core/group/group-record.js';
@@ -78,7 +78,7 @@ export const release = async (
 const nextGhostCheck = ({ runtime, group, ghosts, cluster, records }: PassState): Instant => {
   if (group.watch !== 'watched') return FAR_AWAY;
   const soon = runtime.clock.now() + GHOST_LOOK_MS;
-  if (ghosts.length > 0 || mayBeListed(cluster, records, runtime.clock.now()) !== undefined) return soon;
+  if (ghosts.length > 0 || justTerminatedMember(cluster, records, runtime.clock.now()) !== undefined) return soon;
   const strangers = cluster?.kind === 'read' ? (group.strangers ?? []) : [];
   return Math.min(FAR_AWAY, ...strangers.map((it) => Math.max(soon, it.absentSince + OLDEST_READ_MS)));
 };

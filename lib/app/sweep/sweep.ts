@@ -1,6 +1,6 @@
 import type { Instant } from '../../core/base/ids.js';
 import type { CheckLog, Orphans } from '../../core/group/check-log.js';
-import { type CheckedGroup, isStale, nextCheckLog } from '../../core/group/health-age.js';
+import { type CheckedGroup, hasStaleHealth, nextCheckLog } from '../../core/group/health-age.js';
 import type { GroupSummary } from '../../ports/group-store.js';
 import { SWEEP_MS, type Wake } from '../../ports/outbox.js';
 import { dueLaunchChecks } from '../launch-check/due-launch-checks.js';
@@ -198,7 +198,7 @@ const saveCheckLog = async (
     ...nextCheckLog(before, checked, intervalMs(runtime.probeIntervalSeconds), now),
     ...(orphans.length > 0 && { orphans }),
   };
-  const value = log.groups.filter(isStale).length;
+  const value = log.groups.filter(hasStaleHealth).length;
   if (value > 0) runtime.metrics.publish([{ name: 'HealthStale', value, unit: 'Count' }], now);
   if (JSON.stringify(log) !== JSON.stringify(before)) await runtime.store.putCheckLog(log);
 };

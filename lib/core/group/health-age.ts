@@ -83,5 +83,5 @@ const bySource = <Value>(
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 };
 
-export const isStale = ({ lags }: GroupChecks): boolean =>
+export const hasStaleHealth = ({ lags }: GroupChecks): boolean =>
   HEALTH_SOURCES.some((source) => lags?.[source]?.stale);

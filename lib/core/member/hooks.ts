@@ -52,11 +52,11 @@ export const answerTo = (
 /** A wait whose timeout has started. */
 export type BegunWait = HookWait & { readonly at: Instant };
 
-export const hasBegun = (hook: HookWait | undefined): hook is BegunWait => hook?.at !== undefined;
+export const hasHookWaitBegun = (hook: HookWait | undefined): hook is BegunWait => hook?.at !== undefined;
 
 /** Whether the wait has begun and no outcome is recorded yet. */
 export const isWaiting = (hook: HookWait | undefined): hook is BegunWait =>
-  hasBegun(hook) && hook.over === undefined;
+  hasHookWaitBegun(hook) && hook.over === undefined;
 
 /** When a wait times out without a further answer. The answer `more` grants one timeout from the time that it was given. */
 export const hookEnd = (wait: BegunWait, lastAnswer: HookAnswer | undefined): Instant => {
@@ -91,7 +91,7 @@ export const serviceHookState = (
     const words = answer.reason === undefined ? '' : `: ${answer.reason}`;
     return { kind: 'failed', at: answer.at, reason: `its hook BeforeService failed${words}` };
   }
-  if (!hasBegun(wait)) return { kind: 'unasked' };
+  if (!hasHookWaitBegun(wait)) return { kind: 'unasked' };
   const until = hookEnd(wait, serviceAnswer);
   if (!reached(now, until)) return { kind: 'waiting', until };
   return hook.onTimeout === 'continue'
@@ -112,7 +112,7 @@ export const waitedMs = (
   { serviceWait: wait, serviceAnswer }: Pick<Member, 'serviceWait' | 'serviceAnswer'>,
   now: Instant,
 ): number => {
-  if (!hasBegun(wait)) return 0;
+  if (!hasHookWaitBegun(wait)) return 0;
   const answer = answerTo(wait, serviceAnswer);
   const answered = answer === undefined || answer.result === 'more' ? now : answer.at;
   return Math.max(0, Math.min(now, answered, hookEnd(wait, serviceAnswer)) - wait.at);

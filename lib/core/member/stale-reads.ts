@@ -38,7 +38,7 @@ export const isBeforeStart = (
 };
 
 /** Whether a read shows an earlier state than the record has (docs/internals/protocol/health.md#observation). */
-export const isStale = (
+export const isStaleRead = (
   record: InstanceRecord,
   { state, launchedAt }: InstanceDescription,
   now: Instant,

@@ -55,7 +55,7 @@ export const advanceRollout = (before: Rollout, input: AdvanceInput): Advanced =
 const completedByRepair = (rollout: Rollout, input: AdvanceInput): Rollout | undefined => {
   const { status, isRollback, configHash, failedRevision, failure } = rollout;
   const hasFailed = isRollback && (status === 'failed' || status === 'paused');
-  if (!hasFailed || configHash !== input.group.configHash || !isConverged(input)) return undefined;
+  if (!hasFailed || configHash !== input.group.configHash || !isRolloutComplete(input)) return undefined;
   // An empty group proves nothing, and only an open rollout launches the fallback when the group grows again.
   if (input.facts.proved === 0 && input.fallback !== undefined) return undefined;
   return succeeded(
@@ -164,7 +164,7 @@ const passPhase = (rollout: Rollout, input: AdvanceInput): Rollout => {
       return passGrowing(rollout, input);
     case 'bake':
       if (!isRolled(input)) return into(rollout, 'rolling', now);
-      return isOver && isConverged(input) ? succeeded(rollout, input) : rollout;
+      return isOver && isRolloutComplete(input) ? succeeded(rollout, input) : rollout;
   }
 };
 
@@ -215,14 +215,14 @@ const passRolling = (rollout: Rollout, input: AdvanceInput): Rollout => {
 
 const passGrowing = (rollout: Rollout, input: AdvanceInput): Rollout => {
   if (!isRolled(input)) return into(rollout, 'rolling', input.now);
-  if (!isConverged(input)) return rollout;
+  if (!isRolloutComplete(input)) return rollout;
   const bake = rollout.isRollback ? 0 : input.spec.updating.bakeSeconds;
   return bake > 0 ? into(rollout, 'bake', input.now, bake) : succeeded(rollout, input);
 };
 
 const isRolled = ({ facts }: AdvanceInput): boolean => facts.outdated === 0 && facts.outdatedUnderWay === 0;
 
-const isConverged = (input: AdvanceInput): boolean =>
+const isRolloutComplete = (input: AdvanceInput): boolean =>
   isRolled(input) && input.facts.proved >= declaredSize(input.spec.allocation);
 
 const succeeded = (rollout: Rollout, input: AdvanceInput): Rollout => {

@@ -2,7 +2,7 @@ import type { Instant } from '../base/ids.js';
 import type { HealthChecks, InstanceRecord } from '../member/instance.js';
 import type { Bounds } from '../rollout.js';
 import type { Updating } from '../spec/group-spec.js';
-import { CHECK_INTERVAL_MS, isProved } from './prove.js';
+import { CHECK_INTERVAL_MS, hasEnoughHealthyChecks } from './prove.js';
 
 /** A new instance that is not proved yet. */
 export interface Unproved {
@@ -98,7 +98,7 @@ const nextAge = (checkedAge: number, boot: ExpectedBoot | undefined): number => 
 
 /** The wait for an instance that is healthy, but not yet for long enough or for enough checks. A long wait for its target backs off. */
 const proofWait = ({ checks }: Unproved, updating: Updating, now: Instant): number => {
-  if (checks === undefined || isProved(checks, updating)) return 0;
+  if (checks === undefined || hasEnoughHealthyChecks(checks, updating)) return 0;
   const counted = checks.at + CHECK_INTERVAL_MS - now;
   const healthyMs = now - (checks.healthySince ?? now);
   const lasting = (updating.durationSeconds ?? 0) * 1000 - healthyMs;

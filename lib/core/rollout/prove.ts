@@ -7,7 +7,7 @@ import {
   isPresent,
   isUp,
 } from '../member/instance.js';
-import { HEALTH_VALID_MS, hasReturned, runningSince } from '../member/standing.js';
+import { HEALTH_VALID_MS, wasStartedAgain, runningSince } from '../member/standing.js';
 import { transition } from '../member/transition.js';
 import type { Bounds, Rollout } from '../rollout.js';
 import type { Updating } from '../spec/group-spec.js';
@@ -69,7 +69,7 @@ export const afterCheck = (
 };
 
 /** The instance has been healthy for as many consecutive checks, and for as long, as the spec requires; by default once. */
-export const isProved = (
+export const hasEnoughHealthyChecks = (
   checks: HealthChecks,
   { count = 1, durationSeconds = 0 }: Pick<Updating, 'count' | 'durationSeconds'>,
 ): boolean =>
@@ -103,8 +103,8 @@ export const proveMembers = (
     const checks = wasServing ? undefined : record.checks;
     // Checks from before a stop or a restart prove nothing. `launchedAt` is by EC2's clock, so it is not compared.
     const isCurrent =
-      isUp(record.state) && (!hasReturned(record) || (checks?.at ?? 0) >= runningSince(record));
-    if (!wasServing && !(checks && isCurrent && isProved(checks, updating)))
+      isUp(record.state) && (!wasStartedAgain(record) || (checks?.at ?? 0) >= runningSince(record));
+    if (!wasServing && !(checks && isCurrent && hasEnoughHealthyChecks(checks, updating)))
       return transition(record, { kind: 'proving' }, now);
     const proved = transition(record, { kind: 'proved', checks }, now);
     changed.push(proved);

@@ -1,6 +1,6 @@
 import type { Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
-import { bootingSince, hasReturned, serviceOf } from '../member/standing.js';
+import { bootingSince, wasStartedAgain, serviceOf } from '../member/standing.js';
 
 /** The number of instances in service, each from its minute on; oldest first. Minutes count from 1970. */
 export type ServiceLog = readonly { readonly from: number; readonly count: number }[];
@@ -35,7 +35,7 @@ export const bootSecondsOf = (
   now: Instant,
 ): number | undefined => {
   const times = members
-    .filter((member) => serviceOf(member, now) === 'yes' && !hasReturned(member))
+    .filter((member) => serviceOf(member, now) === 'yes' && !wasStartedAgain(member))
     .map((member) => ({ at: bootingSince(member), took: (member.healthSince - bootingSince(member)) / 1000 }))
     .filter(({ took }) => took > 0 && took <= LONGEST_BOOT_SECONDS)
     .sort((a, b) => b.at - a.at || b.took - a.took)

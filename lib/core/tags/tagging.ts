@@ -55,7 +55,7 @@ interface Tagged {
 }
 
 /** The set of a destroyed group with the same ID may remain on volumes, but is never launched. */
-const isInherited = ({ createdAgain }: Tagged, { source }: TagSet): boolean =>
+const isInheritedTag = ({ createdAgain }: Tagged, { source }: TagSet): boolean =>
   source !== undefined && source.revision < (createdAgain?.revision ?? 0);
 
 /** The group's tagging under a declared revision. It is the stored object if nothing changes, and absent if the group never had `Tags`. */
@@ -64,7 +64,7 @@ export const taggingFor = (group: Tagged, declared: Revision, now: Instant): Tag
   if (tagging === undefined && declared.spec.tags === undefined) return undefined;
   const set = tagSetOf(declared);
   const [first = NO_TAGS] = tagging?.sets ?? [];
-  if (tagging !== undefined && first.id === set.id && !isInherited(group, first)) {
+  if (tagging !== undefined && first.id === set.id && !isInheritedTag(group, first)) {
     const { launchRefusal, ...rest } = tagging;
     return launchRefusal === undefined || now < launchRefusal.until ? tagging : rest;
   }
@@ -93,7 +93,7 @@ const bounded = (sets: readonly TagSet[]): readonly TagSet[] => {
 
 /** The sets that a launch may use, best first. A declared set that EC2 has refused in place is the last choice. */
 export const launchSets = (group: Tagged, { sets, refusal }: Tagging): readonly TagSet[] => {
-  const [declared = NO_TAGS, ...others] = launchable(sets.filter((set) => !isInherited(group, set)));
+  const [declared = NO_TAGS, ...others] = launchable(sets.filter((set) => !isInheritedTag(group, set)));
   return refusal?.ofAll && declared.accepted === undefined ? [...others, declared] : [declared, ...others];
 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { groupId } from '../../../lib/core/base/ids.js';
 import type { CheckLog } from '../../../lib/core/group/check-log.js';
-import { type Attempt, isStale, nextCheckLog } from '../../../lib/core/group/health-age.js';
+import { type Attempt, hasStaleHealth, nextCheckLog } from '../../../lib/core/group/health-age.js';
 
 const MINUTE = 60_000;
 const FAILED = { unread: { why: 'denied' } };
@@ -15,7 +15,7 @@ const logs = (intervalMinutes: number, attempt: (minute: number) => Attempt | un
     return log;
   });
 };
-const staleFrom = (all: CheckLog[]): number => all.findIndex(({ groups }) => groups.some(isStale)) + 1;
+const staleFrom = (all: CheckLog[]): number => all.findIndex(({ groups }) => groups.some(hasStaleHealth)) + 1;
 
 describe('nextCheckLog', () => {
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HealthChecks } from '../../../lib/core/member/instance.js';
 import { expectedBoot, secondsToCheck } from '../../../lib/core/rollout/check-pace.js';
-import { afterCheck, isProved, proveMembers } from '../../../lib/core/rollout/prove.js';
+import { afterCheck, hasEnoughHealthyChecks, proveMembers } from '../../../lib/core/rollout/prove.js';
 import type { Bounds } from '../../../lib/core/rollout.js';
 import type { Updating } from '../../../lib/core/spec/group-spec.js';
 import {
@@ -34,7 +34,7 @@ const watch = (bootMs: number, known: Bounds | undefined, updating = spec()): Wa
     now += secondsToCheck([{ launchedAt: NOON, ...asked }], updating, known, now) * SECOND;
     const health = now - NOON >= bootMs ? 'healthy' : 'unknown';
     checks = afterCheck(checks, { health, reason: '' }, now);
-    if (!isProved(checks, updating)) continue;
+    if (!hasEnoughHealthyChecks(checks, updating)) continue;
     const record = { ...booting('i-1', 0), proving: rolloutOf().id, checks };
     const rollout = rolloutOf(known === undefined ? {} : { boot: known });
     return { checks: number, took: now - NOON, boot: proveMembers([record], rollout, updating, now).boot };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HealthChecks, HealthReport } from '../../../lib/core/member/instance.js';
-import { afterCheck, isProved, proveMembers } from '../../../lib/core/rollout/prove.js';
+import { afterCheck, hasEnoughHealthyChecks, proveMembers } from '../../../lib/core/rollout/prove.js';
 import {
   booting,
   type Change,
@@ -69,21 +69,21 @@ describe('afterCheck without an answer', () => {
   });
 });
 
-describe('isProved', () => {
+describe('hasEnoughHealthyChecks', () => {
   it('requires one healthy check unless the spec requires more', () => {
-    expect(isProved(checksOf([0, unsure]) as HealthChecks, {})).toBe(false);
-    expect(isProved(checksOf([0, well]) as HealthChecks, {})).toBe(true);
+    expect(hasEnoughHealthyChecks(checksOf([0, unsure]) as HealthChecks, {})).toBe(false);
+    expect(hasEnoughHealthyChecks(checksOf([0, well]) as HealthChecks, {})).toBe(true);
   });
 
   it('requires Count checks in a row, and Duration between the first and the last', () => {
     const two = checksOf([0, well], [10, well]) as HealthChecks;
     const three = checksOf([0, well], [10, well], [30, well]) as HealthChecks;
-    expect([isProved(two, { count: 3 }), isProved(three, { count: 3 })]).toEqual([false, true]);
-    expect([isProved(two, { durationSeconds: 30 }), isProved(three, { durationSeconds: 30 })]).toEqual([
+    expect([hasEnoughHealthyChecks(two, { count: 3 }), hasEnoughHealthyChecks(three, { count: 3 })]).toEqual([false, true]);
+    expect([hasEnoughHealthyChecks(two, { durationSeconds: 30 }), hasEnoughHealthyChecks(three, { durationSeconds: 30 })]).toEqual([
       false,
       true,
     ]);
-    expect(isProved(three, { count: 4, durationSeconds: 30 })).toBe(false);
+    expect(hasEnoughHealthyChecks(three, { count: 4, durationSeconds: 30 })).toBe(false);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { rolloutId, specHash } from '../../../lib/core/base/ids.js';
 import { planGroup } from '../../../lib/core/plan/plan-group.js';
-import { afterCheck, isProved, proveMembers } from '../../../lib/core/rollout/prove.js';
+import { afterCheck, hasEnoughHealthyChecks, proveMembers } from '../../../lib/core/rollout/prove.js';
 import { withFailed, withFailedDrains } from '../../../lib/core/rollout/rollout-failures.js';
 import {
   booting,
@@ -109,7 +109,7 @@ describe('a series of healthy checks', () => {
     const first = afterCheck(undefined, { health: 'healthy', reason: 'ok' }, NOON);
     const late = afterCheck(first, { health: 'healthy', reason: 'ok' }, NOON + 60 * MINUTE);
     expect(late).toMatchObject({ healthy: 1, healthySince: NOON + 60 * MINUTE });
-    expect(isProved(late, { count: 2, durationSeconds: 600 })).toBe(false);
+    expect(hasEnoughHealthyChecks(late, { count: 2, durationSeconds: 600 })).toBe(false);
   });
 });
 

@@ -1,6 +1,6 @@
 import type { InstanceId } from '../../../lib/core/base/ids.js';
 import { type HealthReport, type InstanceRecord, isLive } from '../../../lib/core/member/instance.js';
-import { afterCheck, isProved } from '../../../lib/core/rollout/prove.js';
+import { afterCheck, hasEnoughHealthyChecks } from '../../../lib/core/rollout/prove.js';
 import type { Rollout } from '../../../lib/core/rollout.js';
 import type { Updating } from '../../../lib/core/spec/group-spec.js';
 
@@ -32,7 +32,7 @@ export const checkNew = (
   const asked = next.filter(isAsked);
   const isDue = asked.some(
     ({ checks, launchedAt }) =>
-      (checks !== undefined && isProved(checks, updating)) ||
+      (checks !== undefined && hasEnoughHealthyChecks(checks, updating)) ||
       now >= launchedAt + updating.healthTimeoutSeconds * 1000,
   );
   return { records: next, asked, isDue: isDue || asked.length === 0 };

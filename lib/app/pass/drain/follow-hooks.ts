@@ -4,7 +4,7 @@ import {
   answerTo,
   type BegunWait,
   endHookEnd,
-  hasBegun,
+  hasHookWaitBegun,
   hookEnd,
   interruptionAt,
   isWaiting,
@@ -60,7 +60,7 @@ const outcomeOf = (
   const words = answer?.reason === undefined ? '' : `: ${answer.reason}`;
   if (answer?.result === 'done') return { over: `done${words}` };
   if (answer?.result === 'fail') return { over: `failed${words}`, failed: true };
-  if (hasBegun(hook) && now >= hookEnd(hook, member.endAnswer))
+  if (hasHookWaitBegun(hook) && now >= hookEnd(hook, member.endAnswer))
     return { over: 'was not answered in time', failed: true };
   const taken = interruptionAt(member);
   const left = drainTask(state, order) === undefined ? 0 : LEFT_FOR_DRAIN_MS;

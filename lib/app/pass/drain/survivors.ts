@@ -8,7 +8,7 @@ import type { VoterGroup } from '../../../core/cluster/shared-cluster.js';
 import { isPresent } from '../../../core/member/instance.js';
 import { STACK_TAG } from '../../../core/member/tags.js';
 import { oldMembers } from '../../health/ended-cluster.js';
-import { mayBeListed, otherVoterGroups, runSameSoftware } from '../../other-groups.js';
+import { mayBeInMemberList, otherVoterGroups, runSameSoftware } from '../../other-groups.js';
 import type { Runtime } from '../../runtime.js';
 import type { PassState, Survivor } from '../pass-state.js';
 
@@ -18,12 +18,12 @@ export const readSurvivors = async (state: PassState): Promise<void> => {
   state.survivors = undefined;
   // A member that was removed from the list would clear its volume when it returns, and could found an empty cluster.
   if (group.watch !== 'destroying' || revision.quorum === undefined || revision.volumes?.length) return;
-  if (!mayBeListed(runtime, state)) return;
+  if (!mayBeInMemberList(runtime, state)) return;
   const survivors: Survivor[] = [];
   const own = new Set(state.records.filter(isPresent).flatMap(({ privateIp }) => privateIp ?? []));
   for (const other of await otherVoterGroups(runtime, revision)) {
     if (other.group.watch === 'destroying' || !runSameSoftware(runtime, revision, other.revision)) continue;
-    if (!mayBeListed(runtime, other)) continue;
+    if (!mayBeInMemberList(runtime, other)) continue;
     const running = await runningIn(runtime, other);
     // A group with one of these addresses is in another network. ZooKeeper's drain would remove its servers, which it finds by address.
     if (!running.some(({ address }) => address !== undefined && own.has(address))) survivors.push(...running);

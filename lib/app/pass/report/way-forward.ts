@@ -17,7 +17,7 @@ import { steadyRevision } from '../look/observation-of.js';
 import type { PassState } from '../pass-state.js';
 import { unlessCallFails } from '../unless-call-fails.js';
 import { mayRunUnseen } from './cluster-down.js';
-import { hasVolumes, keepsData, mayHaveStarted, revisionOf } from './way-back.js';
+import { awaitsNoVolume, keepsData, mayHaveStarted, revisionOf } from './way-back.js';
 
 /** A user has confirmed the fix, and its instances have not had their `HealthTimeout` yet. */
 export const isFixOnTrial = ({ group: { rollout }, revision }: PassState, now: Instant): boolean =>
@@ -51,7 +51,7 @@ const wayForward = async (
   if (steady !== undefined && !keepsData(state, revision, steady)) return undefined;
   const isConfirmed = isConfirmedFix(rollout);
   const needsConsent = !isConfirmed && isLimited(state, rollout, steady);
-  const dead = await deadMembers(state, isConfirmed ? hasVolumes : mayHaveStarted(state, now));
+  const dead = await deadMembers(state, isConfirmed ? awaitsNoVolume : mayHaveStarted(state, now));
   if (dead.length === 0 && !(needsConsent && lacksFallback(state, status))) return undefined;
   return {
     revision: revision.number,

@@ -34,7 +34,7 @@ export const updateTags = async (state: PassState): Promise<void> => {
   const { runtime, group, revision } = state;
   const now = runtime.clock.now();
   state.tagsDueAt = undefined;
-  const tagging = isActive(state, now) ? taggingFor(group, revision, now) : undefined;
+  const tagging = isTaggingActive(state, now) ? taggingFor(group, revision, now) : undefined;
   if (tagging === undefined) return;
   await saveTagging(state, tagging, true);
   if (now < (tagging.refusal?.retryAt ?? 0)) return;
@@ -72,7 +72,7 @@ export const updateTags = async (state: PassState): Promise<void> => {
 };
 
 /** A revision that the pass has not loaded yet is left to its next observation. */
-const isActive = ({ group, revision }: PassState, now: Instant): boolean =>
+const isTaggingActive = ({ group, revision }: PassState, now: Instant): boolean =>
   group.watch === 'watched' &&
   group.specHash === revision.specHash &&
   revision.pins.capabilities === undefined &&
@@ -109,7 +109,7 @@ const resourcesText = (ids: readonly string[]): string => {
 
 /** When a pass has to look at the tags again. */
 export const tagsLookAt = (state: PassState, now: Instant): Instant => {
-  const { refusal, launchRefusal } = (isActive(state, now) && state.group.tagging) || {};
+  const { refusal, launchRefusal } = (isTaggingActive(state, now) && state.group.tagging) || {};
   const due = Math.min(
     ...[state.tagsDueAt, refusal?.retryAt, launchRefusal?.until].map((at) => at ?? FAR_AWAY),
   );

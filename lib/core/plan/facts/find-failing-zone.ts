@@ -1,7 +1,7 @@
 import { type Now, reached } from '../../base/plan-clock.js';
 import type { Classified } from '../../member/classify.js';
 import { stopCause } from '../../member/instance.js';
-import { hasReturned, isStaying, runningSince } from '../../member/standing.js';
+import { wasStartedAgain, isStaying, runningSince } from '../../member/standing.js';
 
 /** One lost command makes a member unknown, so silence counts only after two more sweeps. */
 const SILENT_MS = 120_000;
@@ -89,6 +89,6 @@ const counts = ({ bucket, member, graceEndsAt }: Classified, now: Now): boolean 
   if (bucket === 'unhealthy') return true;
   if (bucket !== 'unknown')
     return !reached(now, (member.endingSince ?? member.goneAt ?? Infinity) + REPAIRED_MS);
-  const isBooting = hasReturned(member) && member.healthSince <= runningSince(member) + TOGETHER_MS;
+  const isBooting = wasStartedAgain(member) && member.healthSince <= runningSince(member) + TOGETHER_MS;
   return reached(now, isBooting ? graceEndsAt : member.healthSince + SILENT_MS);
 };
