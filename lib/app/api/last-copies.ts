@@ -57,7 +57,10 @@ const lastCopies = async (
     ...record.destroying.map(({ instance }) => instance),
     ...terminatingInstances(record.orders),
   ]);
-  if (!copies.some(({ id }) => ids.includes(id)) || copies.some((it) => !ending.has(it.id) || hasOwnVolumes(it)))
+  if (
+    !copies.some(({ id }) => ids.includes(id)) ||
+    copies.some((it) => !ending.has(it.id) || hasOwnVolumes(it))
+  )
     return [];
   const healthy = copies.filter(({ health }) => health === 'healthy').length;
   // A working cluster replaces one member at a time, and each successor copies the data.
@@ -69,7 +72,8 @@ const lastCopies = async (
 };
 
 /** The group's record may list a volume of an earlier member. Earlier releases did not store a member's volume IDs. */
-const hasOwnVolumes = ({ disks }: InstanceRecord): boolean => disks !== undefined && disks.volumes?.length !== 0;
+const hasOwnVolumes = ({ disks }: InstanceRecord): boolean =>
+  disks !== undefined && disks.volumes?.length !== 0;
 
 const hasCopyInOtherGroup = async (
   runtime: Runtime,

@@ -78,7 +78,8 @@ export const release = async (
 const nextGhostCheck = ({ runtime, group, ghosts, cluster, records }: PassState): Instant => {
   if (group.watch !== 'watched') return FAR_AWAY;
   const soon = runtime.clock.now() + GHOST_LOOK_MS;
-  if (ghosts.length > 0 || justTerminatedMember(cluster, records, runtime.clock.now()) !== undefined) return soon;
+  if (ghosts.length > 0 || justTerminatedMember(cluster, records, runtime.clock.now()) !== undefined)
+    return soon;
   const strangers = cluster?.kind === 'read' ? (group.strangers ?? []) : [];
   return Math.min(FAR_AWAY, ...strangers.map((it) => Math.max(soon, it.absentSince + OLDEST_READ_MS)));
 };

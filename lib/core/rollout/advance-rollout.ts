@@ -6,7 +6,7 @@ import type { Observation } from '../group/observation.js';
 import type { Classified } from '../member/classify.js';
 import { isStaying } from '../member/standing.js';
 import { checkedKey } from '../revision/checked-revision.js';
-import { isConfirmedFix, isRolling, type Rollout, type RolloutPhase } from '../rollout.js';
+import { isFixOnTrial, isRolling, type Rollout, type RolloutPhase } from '../rollout.js';
 import { resolveAmount } from '../spec/amount.js';
 import { declaredSize, type GroupSpec, type Revision } from '../spec/group-spec.js';
 import { withoutImposedWaits } from './rollout-clock.js';
@@ -88,12 +88,9 @@ const advance = (before: Rollout, input: AdvanceInput): Advanced => {
   return { rollout, cap: capOf(rollout, input), ...(closed && { hold: closed.why }) };
 };
 
-const isFixOnTrial = (rollout: Rollout, { spec, now }: AdvanceInput): boolean =>
-  isConfirmedFix(rollout) && !reached(now, rollout.resumedAt + spec.updating.healthTimeoutSeconds * 1000);
-
 /** A canary that has waited for its quorum gets a whole `HealthTimeout` from the user's consent, like the members that it has waited for. */
 const judged = (rollout: Rollout, input: AdvanceInput): readonly Classified[] =>
-  isFixOnTrial(rollout, input)
+  isFixOnTrial(rollout, input.spec, input.now)
     ? input.members.filter(({ member }) => member.everHealthy || member.launchedAt >= rollout.resumedAt)
     : input.members;
 
@@ -114,7 +111,7 @@ const withLaunchCheck = (
  */
 const toleratesAlarm = (rollout: Rollout, input: AdvanceInput): boolean => {
   const { spec, observed, now } = input;
-  if (spec.updating.onFailure !== 'continue' && !isFixOnTrial(rollout, input)) return false;
+  if (spec.updating.onFailure !== 'continue' && !isFixOnTrial(rollout, input.spec, input.now)) return false;
   const withoutAlarms = troubleOf(rollout, { updating: { ...spec.updating, alarms: [] } }, observed, now);
   return withoutAlarms === undefined;
 };

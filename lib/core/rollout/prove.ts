@@ -7,7 +7,7 @@ import {
   isPresent,
   isUp,
 } from '../member/instance.js';
-import { HEALTH_VALID_MS, wasStartedAgain, runningSince } from '../member/standing.js';
+import { HEALTH_VALID_MS, runningSince, wasStartedAgain } from '../member/standing.js';
 import { transition } from '../member/transition.js';
 import type { Bounds, Rollout } from '../rollout.js';
 import type { Updating } from '../spec/group-spec.js';

@@ -1,6 +1,6 @@
 import type { Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
-import { bootingSince, wasStartedAgain, serviceOf } from '../member/standing.js';
+import { bootingSince, serviceOf, wasStartedAgain } from '../member/standing.js';
 
 /** The number of instances in service, each from its minute on; oldest first. Minutes count from 1970. */
 export type ServiceLog = readonly { readonly from: number; readonly count: number }[];

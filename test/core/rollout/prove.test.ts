@@ -78,11 +78,14 @@ describe('hasEnoughHealthyChecks', () => {
   it('requires Count checks in a row, and Duration between the first and the last', () => {
     const two = checksOf([0, well], [10, well]) as HealthChecks;
     const three = checksOf([0, well], [10, well], [30, well]) as HealthChecks;
-    expect([hasEnoughHealthyChecks(two, { count: 3 }), hasEnoughHealthyChecks(three, { count: 3 })]).toEqual([false, true]);
-    expect([hasEnoughHealthyChecks(two, { durationSeconds: 30 }), hasEnoughHealthyChecks(three, { durationSeconds: 30 })]).toEqual([
+    expect([hasEnoughHealthyChecks(two, { count: 3 }), hasEnoughHealthyChecks(three, { count: 3 })]).toEqual([
       false,
       true,
     ]);
+    expect([
+      hasEnoughHealthyChecks(two, { durationSeconds: 30 }),
+      hasEnoughHealthyChecks(three, { durationSeconds: 30 }),
+    ]).toEqual([false, true]);
     expect(hasEnoughHealthyChecks(three, { count: 4, durationSeconds: 30 })).toBe(false);
   });
 });

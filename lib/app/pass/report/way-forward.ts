@@ -19,11 +19,6 @@ import { unlessCallFails } from '../unless-call-fails.js';
 import { mayRunUnseen } from './cluster-down.js';
 import { awaitsNoVolume, keepsData, mayHaveStarted, revisionOf } from './way-back.js';
 
-/** A user has confirmed the fix, and its instances have not had their `HealthTimeout` yet. */
-export const isFixOnTrial = ({ group: { rollout }, revision }: PassState, now: Instant): boolean =>
-  isConfirmedFix(rollout) &&
-  now < (rollout?.resumedAt ?? 0) + revision.spec.updating.healthTimeoutSeconds * 1000;
-
 export const diagnoseFix = async (
   state: PassState,
   status: GroupStatus,

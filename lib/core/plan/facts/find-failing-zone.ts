@@ -1,7 +1,7 @@
 import { type Now, reached } from '../../base/plan-clock.js';
 import type { Classified } from '../../member/classify.js';
 import { stopCause } from '../../member/instance.js';
-import { wasStartedAgain, isStaying, runningSince } from '../../member/standing.js';
+import { isStaying, runningSince, wasStartedAgain } from '../../member/standing.js';
 
 /** One lost command makes a member unknown, so silence counts only after two more sweeps. */
 const SILENT_MS = 120_000;
