@@ -11,9 +11,14 @@ export const NextSteps = ({ next }: Pick<Problem, 'next'>) =>
       {next.map(({ command, does, wait, losesData, alternative }) => (
         <li key={does}>
           <div class="next-step">
-            {alternative ? <strong>or</strong> : null}
-            {command === undefined ? null : <Command text={command} />}
+            {command === undefined ? null : (
+              <span class="step-command">
+                {alternative ? <strong>or</strong> : null}
+                <Command text={command} />
+              </span>
+            )}
             <span>
+              {alternative && command === undefined ? <strong>or </strong> : null}
               {losesData ? <span class="chip bad">can lose data</span> : null}{' '}
               {wait &&
                 `wait${wait.until === undefined ? '' : ` until ${momentText(wait.until, now.peek())}`}: `}
