@@ -58,6 +58,10 @@ const endpoints = (...services: readonly string[]) =>
       PrivateDnsEnabled: true,
     })),
   });
+const endpointsWithoutDns = () =>
+  ec2.on(EC2.DescribeVpcEndpointsCommand).resolves({
+    VpcEndpoints: ['a.ssm', 'a.ssmmessages'].map((ServiceName) => ({ ServiceName, State: 'Available' })),
+  });
 const egress = (...IpPermissionsEgress: EC2.IpPermission[]) =>
   ec2
     .on(EC2.DescribeSecurityGroupsCommand)
@@ -351,13 +355,26 @@ it.each<[CheckName, string, () => unknown, RegExp]>([
   [
     'network',
     'endpoints whose names are in a hosted zone',
-    () => [
-      route([]),
-      ec2.on(EC2.DescribeVpcEndpointsCommand).resolves({
-        VpcEndpoints: ['a.ssm', 'a.ssmmessages'].map((ServiceName) => ({ ServiceName, State: 'Available' })),
-      }),
-    ],
+    () => [route([]), endpointsWithoutDns()],
     /^not checked .*without private DNS/,
+  ],
+  [
+    'network',
+    'a black hole beside endpoints without private DNS',
+    () => [route([{ ...toNat, State: 'blackhole' }]), endpointsWithoutDns()],
+    /^failed .*has no route/,
+  ],
+  [
+    'network',
+    'a NAT gateway without a way out beside a transit gateway',
+    () => route([toNat, toCompany], []),
+    /^failed .*subnet-2 has no route to the internet/,
+  ],
+  [
+    'network',
+    'no public address beside a transit gateway',
+    () => route([toInternet, toCompany]),
+    /^warning .*behind tgw-1. If not, it .*no public address/,
   ],
   ['network', 'too few endpoints', () => [route([]), endpoints('ssm')], /^failed /],
   [
