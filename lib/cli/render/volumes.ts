@@ -9,6 +9,9 @@ const stateCell = ({ Used, State, CopyOf }: VolumeView) => {
   return Used && State !== 'missing' ? State : { text: Used ? State : 'unused', style: 'bad' as const };
 };
 
+const ONLY_COPY =
+  'After a restore or a destroy, an unused volume may have the only copy of its data: take a snapshot before you delete it';
+
 /** One row for each volume. An unused volume is followed by the command that deletes it. */
 export const volumeListText = (
   volumes: readonly VolumeView[],
@@ -48,5 +51,5 @@ export const volumeListText = (
   const table = renderTable(columns, rows, look);
   return unused.length === 0
     ? table
-    : `${table}\n${unused.length} unused, for about ${price(sum)} a month (prices of us-east-1)`;
+    : `${table}\n${unused.length} unused, for about ${price(sum)} a month (prices of us-east-1)\n${ONLY_COPY}`;
 };

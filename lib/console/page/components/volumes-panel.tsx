@@ -47,7 +47,8 @@ export const VolumesPanel = ({ group: { volumes } }: { readonly group: GroupDeta
           <p key={id} class="soft">
             {why === undefined ? (
               <>
-                <span class="code whole">{id}</span> is unused. To delete it: <code>{remove}</code>
+                <span class="code whole">{id}</span> is unused, but may have the only copy of its data. To
+                delete it: <code>{remove}</code>
               </>
             ) : (
               <MessageText text={why} />
