@@ -7,7 +7,7 @@ type Seen = Pick<VolumeDescription, 'encrypted' | 'kmsKey'>;
  * Whether an existing volume has this key, which is an ID, an alias or an ARN. EC2 reports the key's ARN (EC2 API Reference, "Volume"),
  * so the answer for an alias is `undefined` unless the volume is not encrypted at all.
  */
-const hasKey = ({ encrypted, kmsKey = '' }: Seen, key: string): boolean | undefined => {
+export const hasKey = ({ encrypted, kmsKey = '' }: Seen, key: string): boolean | undefined => {
   if (!encrypted) return false;
   return key.includes('alias/') ? undefined : kmsKey === key || kmsKey.endsWith(`:key/${key}`);
 };

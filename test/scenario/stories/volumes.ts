@@ -53,6 +53,20 @@ export const volumes = () =>
     );
 
     scenario(
+      "the refusal of an alias for its key asks for the key's ARN, and not for an encrypted copy",
+      async (world) => {
+        const KmsKeyId = 'arn:aws:kms:eu-west-1:123456789012:key/11111111-2222-3333-4444-555555555555';
+        await world.commit(db([A], data({ Encrypted: true, KmsKeyId })));
+        await world.settle('db');
+        const aliased = world.commit(db([A], data({ Encrypted: true, KmsKeyId: 'alias/data' })));
+        await expect(aliased).rejects.toMatchObject({
+          data: { issues: [{ message: expect.stringMatching(/alias cannot be compared.*key\/1111/) }] },
+        });
+      },
+      { alone: true },
+    );
+
+    scenario(
       'no plan offers to delete it when a restore, or its rollback, leaves it behind',
       async (world) => {
         await world.commit(db([A]));
