@@ -3,6 +3,7 @@
 #
 #   bash debian-image.sh                 with only the agent, if instances must not download it at boot
 #   bash debian-image.sh nomad           for nomad.yaml
+#   bash debian-image.sh vault           for vault.yaml
 #   bash debian-image.sh opensearch      for opensearch.yaml
 #   bash debian-image.sh kubernetes      for kubernetes.yaml, with the newest release
 #   bash debian-image.sh kubernetes 1.35 with that minor version: name it for a cluster that exists
@@ -12,11 +13,11 @@
 # The image's snapshot is billed until you delete it.
 set -euo pipefail
 
-nomad() {
+hashicorp() {
   curl -fsSL https://apt.releases.hashicorp.com/gpg -o /etc/apt/keyrings/hashicorp.asc
   echo 'deb [signed-by=/etc/apt/keyrings/hashicorp.asc] https://apt.releases.hashicorp.com trixie main' >/etc/apt/sources.list.d/hashicorp.list
   apt-get update
-  apt-get install -y nomad jq
+  apt-get install -y "$1" jq
 }
 
 opensearch() {
@@ -42,7 +43,8 @@ kubernetes() {
 
 case ${1-} in
 '') software=true ;;
-nomad | opensearch | kubernetes) software="$(declare -f "$1"); $*" ;;
+nomad | vault) software="$(declare -f hashicorp); hashicorp $1" ;;
+opensearch | kubernetes) software="$(declare -f "$1"); $*" ;;
 *) software=$(cat -- "$1") ;;
 esac
 

@@ -48,6 +48,7 @@ describe('examples', () => {
     ['valkey.yaml', ['valkey']],
     ['opensearch.yaml', ['opensearch']],
     ['nomad.yaml', ['nomad']],
+    ['vault.yaml', ['vault']],
     ['containerd.json', ['api']],
     ['combo.yaml', ['search']],
     ['kubernetes.yaml', ['kube-managers', 'kube-workers']],
@@ -57,7 +58,7 @@ describe('examples', () => {
 
   it('are all named in the test above and in the README', () => {
     const readme = textOf('README.md');
-    expect(files.length).toBe(35);
+    expect(files.length).toBe(36);
     for (const file of files) expect(readme).toContain(`## \`${file}\`\n`);
   });
 });

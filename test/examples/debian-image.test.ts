@@ -17,7 +17,7 @@ const build = (software: string, FAILS = '') =>
     encoding: 'utf8',
   });
 
-it.each(['', 'nomad', 'kubernetes', 'kubernetes 1.35'])(
+it.each(['', 'nomad', 'vault', 'kubernetes', 'kubernetes 1.35'])(
   'builds an image with "%s", and terminates its instance',
   (software) => {
     const { status, stdout, stderr } = build(software);

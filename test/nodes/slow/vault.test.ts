@@ -8,3 +8,9 @@ describeOnNodes('Vault', () => {
   it('loses no write in a roll', cluster.roll);
   it('loses no write when its leader is terminated', cluster.loseLeader);
 }, ['micromamba']);
+
+describeOnNodes('Vault with volumes', () => {
+  const cluster = exampleCluster(VAULT, { volumes: true });
+  it('keeps its members and every write in a roll', cluster.roll);
+  it('unseals by itself after all members have lost power', cluster.cutPowerOfAll);
+}, ['micromamba']);

@@ -90,17 +90,15 @@ export const MONGODB: Example = {
   keys: (addresses) => withNumbers(addresses, "for row in numbers.find(): print(row['_id'])"),
 };
 
-const vaultAt = (address: string) =>
-  `[ -n "$token" ] || token=$(curl -sf -m 2 "${address}:8300/keys" | jq -r .root_token)
-  curl -sfL -m 3 -H "X-Vault-Token: $token"`;
+const AS_VAULT_CLIENT = 'curl -sfL -m 3 -H "X-Vault-Token: writer"';
 
 export const VAULT: Example = {
-  name: 'vault',
-  ports: [8200, 8201, 8300],
-  document: new URL('vault.yaml', import.meta.url),
+  ...example('vault'),
+  ports: [8200, 8201],
   layers: () => [JQ, fromCondaForge('vault', '2.0.1')],
-  setUp: `/usr/local/bin/api sys/mounts/numbers -d '{"type": "kv"}'`,
+  setUp: `/usr/local/bin/vault-api sys/mounts/numbers -d '{"type": "kv"}' &&
+    /usr/local/bin/vault-api auth/token/create -d '{"id": "writer"}'`,
   write: (addresses) => `${next(addresses)}
-    ${vaultAt('$at')} -d '{"a":"b"}' "$at:8200/v1/numbers/$n" && echo "$n"`,
-  keys: ([address = '']) => `${vaultAt(address)} -X LIST ${address}:8200/v1/numbers | jq -r '.data.keys[]'`,
+    ${AS_VAULT_CLIENT} -d '{"a":"b"}' "$at:8200/v1/numbers/$n" && echo "$n"`,
+  keys: ([address]) => `${AS_VAULT_CLIENT} -X LIST ${address}:8200/v1/numbers | jq -r '.data.keys[]'`,
 };
