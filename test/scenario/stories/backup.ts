@@ -187,4 +187,36 @@ export const backupScenarios = () =>
       },
       { models: true, alone: true },
     );
+
+    scenario.slow(
+      'it gets an encrypted volume through a restore if it has only one member',
+      async (world) => {
+        const single = (name: string, ebs = {}) =>
+          pets(ID, PET_ADDRESSES.slice(0, 1), {
+            plugin: 'etcd',
+            instance: { Volumes: { [name]: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 10, ...ebs } } } },
+            properties: { Backup: OFTEN },
+          });
+        await world.commit(single('data'));
+        await world.settle(ID, 3_600);
+        await firstBackup(world);
+        const from = (await backup(world))?.Newest?.URL ?? '';
+        await expect(world.commit(single('data', { Encrypted: true }))).rejects.toThrow(
+          'restore it onto volumes with another name',
+        );
+        await world.api('Group.Destroy', { ID });
+        await world.advance(240);
+        await world.commit(single('restored', { Encrypted: true }));
+        await world.settle(ID, 3_600);
+        const done = await world.api('Flavor.Restore', { ID, From: from, Confirm: ID });
+        expect(done.Reason).toContain(from);
+        await world.settle(ID, 3_600);
+        expect(clusterOf(world, 'etcd')).toMatchObject({ decides: true, members: [{ reachable: true }] });
+        expect(world.cloud.ec2.volumes()).toMatchObject([
+          { state: 'available', encrypted: false, holds: 'data' },
+          { state: 'in-use', encrypted: true },
+        ]);
+      },
+      { models: true, alone: true },
+    );
   });
