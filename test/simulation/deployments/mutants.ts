@@ -186,8 +186,8 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'hide from group diff that a CA is deleted',
       file: 'lib/cli/template/unplanned.ts',
-      find: '[...says, ...move], warnings)',
-      replace: '[...says, ...move])',
+      find: '[...protection, ...warnings]',
+      replace: 'protection',
       story: 'a cluster moves to another stack',
       rule: 'ca',
     },
