@@ -236,6 +236,21 @@ describe('a lasting transient error of AttachVolume', () => {
     await world.until('the service', () => it.serving().length === 3, 300);
   });
 
+  story('costs one instance in an outage of the call, and delays no return', async (world, it) => {
+    const [old = ''] = await it.start(etcd());
+    const allow = refusing(world, 'AttachVolume', 'IncorrectState');
+    world.others.terminate(old);
+    await world.advance(900);
+    const members = idsOf(world, ID);
+    await world.advance(1_500);
+    expect(idsOf(world, ID)).toEqual(members);
+    expect(firingAlarms(world)).toContain('groupsdivergent');
+    allow();
+    await world.until('all members', () => it.serving().length === 3, 180);
+    await world.settle(ID, 300);
+    expect(idsOf(world, ID)).toEqual(members);
+  });
+
   story('does not count throttling', async (world, it) => {
     const [old = ''] = await it.start(etcd());
     const allow = fault(world, { kind: 'throttle', operation: 'AttachVolume' });
