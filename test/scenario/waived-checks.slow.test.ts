@@ -248,6 +248,17 @@ describe('a fallback', () => {
     await world.until('the service', () => serves(world), 28 * 60);
   });
 
+  story('loses the longer grace in a rollback, and status then names the key', async (world) => {
+    const id = await slowFallback(world, 13);
+    await holdfast(world, `group rollback ${ID} --yes`);
+    await world.until('its termination', () => !idsOf(world).includes(id), 12 * 60);
+    await world.advance(120);
+    const { out } = await holdfast(world, 'status');
+    expect(out.replace(/\s+/g, ' ')).toMatch(
+      /Repair\.Grace.{0,10}raise it if a boot takes longer than 600 s/,
+    );
+  });
+
   story('is unknown while it is silent, raises an alarm, and is kept until a fix', async (world) => {
     const id = await silentFallback(world);
     await world.advance(24 * 60);
