@@ -71,6 +71,20 @@ export const STORIES = {
   'replacements fail': { size: 2, begin: withoutSuccessor('terminate') },
   'stand-ins fail': { size: 3, begin: withoutSuccessor('impair') },
   "a pet's successors fail": { size: 2, arePets: true, begin: withoutSuccessor('impair') },
+  'the host of a pet with a waived check fails': {
+    size: 1,
+    arePets: true,
+    begin: (scene) => {
+      const { world, at, grace } = scene;
+      const properties = { Repair: { Grace: `${grace}m` }, Updating: { Strategy: 'opportunistic' } };
+      const commit = (ImageId: string, flavor = {}) =>
+        world.commit(pets(ID, ['a'], { run: { ImageId }, flavor, properties }));
+      at(4, () => withoutSuccessor('impair')(scene));
+      // No node answers a check in this simulation, so the fix is a release without one.
+      at(faultMinutes(grace), () => commit('ami-0abc'));
+      return commit('ami-0def', { HealthCheck: { HTTP: { Port: 80 } } });
+    },
+  },
   'capacity returns, and boots fail': {
     size: 2,
     begin: (scene) => {

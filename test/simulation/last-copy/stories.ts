@@ -109,6 +109,15 @@ const INCIDENTS: Readonly<Record<string, Incident>> = {
       await recover(it);
     },
   },
+  'rolled-back-without-a-boot': {
+    appliesTo: ({ size, mount, plugin }) => size === 1 && mount !== undefined && plugin === 'etcd',
+    play: async (it) => {
+      await it.commit(1, { Updating: { AllowQuorumLoss: true } }, { run: { ImageId: 'ami-0bad' } });
+      await it.wait(6);
+      await it.holdfast(`group rollback ${ID}`);
+      if (!(await it.wait(6, it.isComplete))) throw new Violation('returns', 'the release was not replaced');
+    },
+  },
   deleted: {
     appliesTo: ({ size }) => size === 3,
     play: async (it) => {
