@@ -181,6 +181,9 @@ const drawPlugin: Draw = ({ member, revision }) =>
     ...(member.absentSince !== undefined && { missedSince: member.absentSince }),
   };
 
+const drawTargetAnswer: Draw = ({ member, oneIn }) =>
+  member.health === 'unhealthy' && oneIn(4) && { targetAnswer: { targetGroup: 'web', httpStatus: 403 } };
+
 const DRAWS = [
   drawUnproved,
   drawLaunch,
@@ -193,6 +196,7 @@ const DRAWS = [
   drawMove,
   drawServiceHook,
   drawPlugin,
+  drawTargetAnswer,
 ];
 
 /** Returns the group with a history on its members' records, and with the settings that some of those fields need. */
