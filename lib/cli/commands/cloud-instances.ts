@@ -25,8 +25,8 @@ const chosen = async (context: Context, given: Given, isSpot: boolean): Promise<
     ({ State, Spot, Bucket }) => State === 'running' && (!isSpot || (Spot && Bucket !== 'leaving')),
   );
   // The loss of a leader interrupts the cluster, and `--leader` exists for that.
-  const any = running.find(({ Leader }) => !Leader) ?? running[0];
-  const found = ofGroup === undefined ? running.find(({ Leader }) => Leader) : any;
+  const followerFirst = running.find(({ Leader }) => !Leader) ?? running[0];
+  const found = ofGroup === undefined ? running.find(({ Leader }) => Leader) : followerFirst;
   if (found !== undefined) return found.ID;
   const lacks = ofGroup === undefined ? 'leader that is known' : `running ${isSpot ? 'Spot ' : ''}instance`;
   throw new Failure('NotFound', `group "${group}" has no ${lacks}; see: holdfast group describe ${group}`);

@@ -1,5 +1,4 @@
 import type { TerminateInstancesRequest } from '@aws-sdk/client-ec2';
-import { LOGICAL_ID_TAG } from '../../../lib/core/member/tags.js';
 import type { AuthorisedCall } from '../../../lib/local/authorise.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import type { Models } from '../../../lib/local/models/index.js';
@@ -32,7 +31,7 @@ export const witnessPower = ({ cloud: { clock, ec2 }, models, trouble, check, sk
     (times.get(id) ?? Number.NEGATIVE_INFINITY) >= from;
   const judge = (id: string, { Force, SkipOsShutdown }: TerminateInstancesRequest) => {
     const { endedAt = clock.now(), tagsAtLaunch, foreign } = ec2.books.get(id) ?? {};
-    const isPet = foreign || tagsAtLaunch?.[LOGICAL_ID_TAG] !== undefined;
+    const isPet = foreign || tagsAtLaunch?.['infrakit.logical_id'] !== undefined;
     const isOverdue = isPet === true && clock.now() >= endedAt + SHUTDOWN_MS;
     check(
       'power',
