@@ -38,7 +38,10 @@ const run = (Plugin: string, first: string) => {
   const init = initOf('combo', [script('#!/bin/bash', first), { Plugin, Properties }, script('echo "$-"')]);
   expect(init).toContain(commands);
   const input = init.replace(commands, () => `key=SECRET; ${SHOW_OPTIONS}\n)\n`);
-  const { stdout, stderr } = spawnSync('bash', ['-s'], { input, encoding: 'utf8' });
+  const { stdout, stderr } = spawnSync('bash', ['-s'], {
+    input: `curl() { return 7; }\n${input}`,
+    encoding: 'utf8',
+  });
   const [options, words, later] = stdout.split('\n');
   return { options, words, later, stderr };
 };
