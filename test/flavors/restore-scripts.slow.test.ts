@@ -121,12 +121,7 @@ describe('etcd', () => {
       'VolumeSize',
       0,
     ],
-    [
-      'cannot move the new data',
-      'mv() { [[ $1 != */new/holdfast ]] && command mv "$@"; }',
-      'holdfast.log',
-      0,
-    ],
+    ['cannot move the new data', 'mv() { [[ $1 != */new/member ]] && command mv "$@"; }', 'holdfast.log', 0],
     [
       'starts after the other members have regained their quorum',
       'speaks() { [ "$1 $2" = "10.0.0.2 old" ] && [ ! -e "$Here/running" ]; }',
@@ -144,6 +139,52 @@ describe('etcd', () => {
     const killed = node.run('recover', `meanwhile() { ! ${ON_NEW_DATA} || kill -KILL $etcd $$; }`);
     expect([killed.status, node.sh(STATE)]).toEqual([null, `${UNCHANGED}\nrecovering`]);
     expect([node.notes(), node.run('recover').status]).toEqual(['', 0]);
+  });
+
+  describe('after it has published the new ID', () => {
+    const killedAfter = (program: string, when: string) =>
+      `${program}() { command ${program} "$@" && { [[ $* != ${when} ]] || kill -KILL $$; }; }`;
+    const published = (then: string) => `put_parameter() { echo "$2" >"$Here/cluster"; ${then}; }`;
+    /** A member on a volume sets the data of another cluster aside when it starts. */
+    const RESTART = '[ ! -e data/member ] || mv data/member data/member.old-2; rm -f data/holdfast';
+    const CHECK = 'briefly() { shift; "$@"; }; status() { false; }; report_disk() { :; }';
+
+    describe.each([
+      ['', ':'],
+      [', and the member restarts', RESTART],
+    ])('asks for a second recovery, which finishes the first%s', (_, then) => {
+      it.each([
+        ['the command is killed', published('kill -KILL $$')],
+        ['the machine shuts down', published('kill -TERM $$')],
+        ['only the old data has moved', killedAfter('mv', '*member.lost*')],
+        ['Parameter Store stops answering', published('lookup() { false; }; false')],
+      ])('if %s', (_, stubs) => {
+        const node = member();
+        expect(node.run('recover', stubs).status).not.toBe(0);
+        node.sh(`rm -f running; ${then}`);
+        expect(node.run('look', CHECK)).toMatchObject({
+          status: 67,
+          stderr: expect.stringMatching(/data voter\n.*recover from this member$/),
+        });
+        expect(node.run('recover').status).toBe(0);
+        expect(node.sh(STATE)).toMatch(/^new\nnew\nkeys\nholdfast\nmember\nmember.(lost|old)$/);
+      });
+    });
+
+    it('finishes a restore in the same way', () => {
+      const node = member(':');
+      node.run('restore', published('kill -KILL $$'));
+      expect([node.run('recover').status, node.sh(STATE)]).toEqual([0, 'new\nnew\nbackup\nholdfast\nmember']);
+    });
+
+    it('does not finish while the old members have a quorum', () => {
+      const node = member();
+      node.run('recover', published('kill -KILL $$'));
+      expect(node.run('recover', 'status() { echo old; }; reads() { [ $1 = 10.0.0.2 ]; }')).toMatchObject({
+        status: 65,
+        stderr: expect.stringContaining('10.0.0.2 has the quorum of another cluster'),
+      });
+    });
   });
 
   it('switches if the ID was written, although no write was answered', () => {
@@ -233,6 +274,16 @@ describe('ZooKeeper', () => {
     const node = server();
     expect(node.run('recover', node.during('recover')).status).toBe(0);
     expect(node.sh('cat meanwhile')).toContain('still running');
+  });
+
+  it.each([
+    ['after', 'echo "$2" >"$Here/cluster"', /^([0-9a-f]{16})\n\1$/],
+    ['before', ':', /^old\nold$/],
+  ])("has the group's ID at the next health check if the command is killed %s its write", (_, write, ids) => {
+    const node = server();
+    node.run('recover', `put_parameter() { ${write}; kill -KILL $$; }`);
+    node.run('look', 'trap wait EXIT; report_disk() { :; }; ask() { echo "Mode: leader"; }');
+    expect(node.sh(IDS)).toMatch(ids);
   });
 
   it('reports a restore that runs out of space', () => {

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/restore-notes.sh ../node/server-error.sh etcdctl.sh supervise.sh
+# needs: ../node/node.sh ../node/certificates.sh ../node/data-folder.sh ../node/lookup.sh ../node/restore-notes.sh ../node/server-error.sh etcdctl.sh supervise.sh unfinished.sh
 # Prints, line by line:
 #   self <hex id>
 #   health <true|false> [reason]     true: this member has just read through a quorum
@@ -33,6 +33,11 @@ if [ -n "$own" ]; then founded=$(briefly 4 lookup "$Path/cluster"); else founded
 code=$?
 [ "$code" != 1 ] || founded=$own
 if ! read -r cluster self leader learner alarms < <(status 127.0.0.1 with-alarms); then
+  if ! is_restoring && find_unfinished "$founded"; then
+    say 'data voter'
+    say 'has not finished its new cluster: recover from this member'
+    exit 67
+  fi
   role=voter
   [ ! -e "$DataDir/holdfast-learner" ] || role=learner
   compgen -G "$DataDir/member/wal/*.wal" >/dev/null && [[ $code != 0 || $own == "$founded" ]] || role=none

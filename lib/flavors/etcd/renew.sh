@@ -34,13 +34,14 @@ quorum_elsewhere() (
   wait
 )
 
-# replace FOLDER: moves the new cluster's data and mark into place, or else changes nothing. The old data stays beside the new.
+# replace FOLDER: moves the new cluster's mark and data into place, or else changes nothing. The old data stays beside the new. The new data
+# moves last, so that a second call can finish an interrupted one.
 replace() {
-  local lost
-  lost=$DataDir/member.lost-$(date -u +%Y%m%dT%H%M%SZ)
+  local lost mark
+  lost=$DataDir/member.lost-$(date -u +%Y%m%dT%H%M%SZ) mark=$(cat "$DataDir/holdfast" 2>/dev/null)
   [ ! -e "$DataDir/member" ] || mv "$DataDir/member" "$lost" || return
-  mv "$1/new/member" "$DataDir/member" && mv "$1/new/holdfast" "$DataDir/holdfast" && { flush; return 0; }
-  [ ! -e "$DataDir/member" ] || mv "$DataDir/member" "$1/new/member"
+  cp "$1/new/holdfast" "$DataDir/holdfast" && flush && mv "$1/new/member" "$DataDir/member" && { flush; return 0; }
+  if [ -n "$mark" ]; then echo "$mark" >"$DataDir/holdfast"; else rm -f "$DataDir/holdfast"; fi
   [ ! -e "$lost" ] || mv "$lost" "$DataDir/member"
   return 1
 }
@@ -57,19 +58,28 @@ switch_to() {
   # shellcheck disable=SC2086
   peers=$(quorum_elsewhere "$2" $Members)
   [ -z "$peers" ] || { Why="${peers%%$'\n'*} has regained the quorum meanwhile"; return 1; }
+  # From here on a signal must not delete the folder; see `find_unfinished`.
+  trap - EXIT
   publish_cluster "$new" || { Why="cannot write $Path/cluster"; return 1; }
   replace "$1" || { publish_cluster "$2"; return 1; }
+}
+
+# may_be_published: succeeds if `folder` has the data of a cluster that is the group's, or may be while Parameter Store does not answer.
+may_be_published() {
+  local named
+  [ -d "$folder/new/member" ] && [ -s "$folder/new/holdfast" ] || return
+  ! named=$(lookup "$Path/cluster") || grep -qxF "$named" "$folder/new/holdfast"
 }
 
 # with_etcd_stopped COMMAND...: runs COMMAND, which creates a new cluster in `folder`, and starts the member again. Exits after a failure.
 # It holds the lock of `live` meanwhile, because a user may start the unit.
 with_etcd_stopped() {
-  local Why='see /var/log/holdfast.log' failure=''
+  local Why='see /var/log/holdfast.log' failure='' state='its data is unchanged'
   unsupervise || refuse 'cannot stop etcd'
   { flock -w 10 9 && "$@"; } 9>/run/holdfast-etcd.lock >>/var/log/holdfast.log 2>&1 || failure=$(reason_for "$DataDir" "$Why")
-  rm -rf "$folder"
+  if may_be_published; then state='a second recovery from this member can finish it'; else rm -rf "$folder"; fi
   supervise 8>&-
-  [ -z "$failure" ] || { say "could not create a new cluster, and its data is unchanged: $failure"; exit 1; }
+  [ -z "$failure" ] || { say "could not create a new cluster, and $state: $failure"; exit 1; }
 }
 
 # await_new_cluster: waits for the member's second start. Its etcd has served from this data once.
