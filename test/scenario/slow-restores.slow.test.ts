@@ -103,6 +103,49 @@ describe('a restore or recovery that takes 50 minutes', () => {
     );
 });
 
+describe('while a member recovers its cluster', () => {
+  const restore = (world: World, group: string) =>
+    world.api('Flavor.Restore', { ID: group, From: 's3://shop-backups/kv.db', Confirm: group });
+
+  scenario(
+    'no other member restores a backup',
+    async (world) => {
+      const busy = (await start(world, PET_ADDRESSES, {})).sort().at(-1) ?? '';
+      const { end } = restoreOn(world, busy);
+      await world.advance(5 * MINUTE);
+      await expect(restore(world, ID)).rejects.toThrow(`still running on ${busy}`);
+      end();
+      await world.settle(ID, 600);
+    },
+    OPTIONS,
+  );
+
+  scenario(
+    'no other group of that cluster recovers or restores it, or offers to terminate that member',
+    async (world) => {
+      const flavor = { Cluster: 'shop' };
+      const [busy = ''] = await start(world, PET_ADDRESSES, { flavor });
+      await world.commit(pets('other', ['10.0.1.40', '10.0.1.41'], { plugin: 'etcd', flavor }));
+      await world.settle('other', 3_600);
+      const end = interceptCommands(world.cloud, world.software(), ({ name, node, run, exit }) => {
+        if (name !== 'look') return run();
+        return node === busy
+          ? exit(66, 'holdfast: restoring 3000\nholdfast: data voter\nholdfast: etcd does not answer\n')
+          : exit(67, 'holdfast: data voter\nholdfast: is running, but has no quorum\n');
+      });
+      await world.advance(10 * MINUTE);
+      const aboutBusy = (await stepsIn(world)).filter((it) => JSON.stringify(it).includes(busy));
+      expect(aboutBusy.map(({ kind }) => kind)).toEqual(['wait']);
+      const request = { ID: 'other', Instance: world.members('other')[0]?.id ?? '', Confirm: 'other' };
+      await expect.soft(world.api('Flavor.Recover', request)).rejects.toThrow(`still running on ${busy}`);
+      await expect.soft(restore(world, 'other')).rejects.toThrow(`still running on ${busy}`);
+      end();
+      for (const id of [ID, 'other']) await world.settle(id, 600);
+    },
+    OPTIONS,
+  );
+});
+
 scenario(
   'a backup is not recorded if its URL has characters that a shell interprets',
   async (world) => {

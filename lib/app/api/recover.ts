@@ -13,7 +13,7 @@ import type { NodeAnswer } from '../../ports/node-shell.js';
 import type { Result } from '../api-types.js';
 import { askFlavor, asMemberOf, flavorContext } from '../health/ask-flavor.js';
 import { viewWhenAllEnded } from '../health/ended-cluster.js';
-import { memberDataIn } from '../health/node-notes.js';
+import { memberDataIn, type NodeNotes } from '../health/node-notes.js';
 import { restoreSecondsIn } from '../health/restore-notes.js';
 import { runtimeFor } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
@@ -84,9 +84,7 @@ export const recoverNow = async (
   const survivor = asMemberOf(revision)(survivorOf(cluster, Instance));
   const check = await checkQuorum(cluster);
   const { view, answered } = check;
-  const [busy] = [...restoreSecondsIn(check.notes)].find(([, seconds]) => seconds > 0) ?? [];
-  if (busy !== undefined)
-    throw new RefusedError(`a recovery or restore of group "${ID}" is still running on ${busy}: wait for it`);
+  refuseIfRestoring(ID, check.notes);
   if (view?.kind === 'lost' && view.allEnded) {
     await refuseIfPartitionPossible(cluster, answered);
     const [partner] = await partnersOf(cluster);
@@ -144,6 +142,14 @@ export const recoverNow = async (
 const SET_ASIDE = 'other members that set their data aside need room for a second copy on their volumes';
 const MAY_EXPIRE = 'if the command has not reached the node yet, it may expire and change nothing';
 
+export const stillRunning = (group: string, instance: InstanceId): RefusedError =>
+  new RefusedError(`a recovery or restore of group "${group}" is still running on ${instance}: wait for it`);
+
+const refuseIfRestoring = (group: string, notes: NodeNotes | undefined): void => {
+  const [busy] = [...restoreSecondsIn(notes)].find(([, seconds]) => seconds > 0) ?? [];
+  if (busy !== undefined) throw stillRunning(group, busy);
+};
+
 const checkQuorum = async ({ runtime, group, revision, flavor, records }: Cluster) => {
   const { cluster, answered, notes } = await askFlavor(
     runtime,
@@ -196,7 +202,8 @@ const refuseIfPartnerMayDecide = async (cluster: Cluster): Promise<void> => {
   for (const { id, watch } of await partnersOf(cluster)) {
     if (watch !== 'watched') continue;
     const partner = await clusterOf(cluster.runtime, id);
-    const { view, answered } = await checkQuorum(partner);
+    const { view, answered, notes } = await checkQuorum(partner);
+    refuseIfRestoring(id, notes);
     if (view?.kind === 'read')
       throw new RefusedError(
         `the members of group "${id}" have the quorum of this cluster: restore the network between the groups`,

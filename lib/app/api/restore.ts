@@ -7,7 +7,17 @@ import type { Params, Result } from '../api-types.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { allowRepairs } from './lifecycle.js';
-import { type Cluster, clusterOf, outcomeOf, publishAndWake, type Ran, run, survivorOf } from './recover.js';
+import { partnersOf } from './partners.js';
+import {
+  type Cluster,
+  clusterOf,
+  outcomeOf,
+  publishAndWake,
+  type Ran,
+  run,
+  stillRunning,
+  survivorOf,
+} from './recover.js';
 import { refound } from './refound.js';
 import { requireIdRepeated } from './require-group.js';
 
@@ -21,11 +31,20 @@ export const restore = async (
   const cluster = await clusterOf(runtime, ID);
   taskOf(cluster, From);
   if (params.Resume !== undefined) return readRestore(cluster, From, params.Resume);
-  await memberFor(cluster);
+  await refuseIfAnotherRestores(cluster, await memberFor(cluster));
   const result = (await runtime.functions.call('reconcile', { restore: params })) as Result<'Flavor.Restore'>;
   // The other members are not in the restored cluster, and must be replaced.
   await allowRepairs(runtime, ID, 'the restore');
   return result;
+};
+
+/** Two members would each publish a cluster, and the later one would replace the other. On one member, the second command waits. */
+const refuseIfAnotherRestores = async (cluster: Cluster, member: InstanceRecord): Promise<void> => {
+  for (const { id, watch, status } of [cluster.group, ...(await partnersOf(cluster))]) {
+    const { instance, until = 0 } = status.cluster?.restoring ?? {};
+    if (watch === 'watched' && instance && instance !== member.id && cluster.runtime.clock.now() < until)
+      throw stillRunning(id, instance);
+  }
 };
 
 /** Reads the progress of a restore that outlasted its first call. It starts nothing. */
