@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { promisify } from 'node:util';
 import { GetObjectCommand, HeadObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
@@ -8,6 +9,7 @@ import { shellFile } from '../../lib/flavors/shell-file.js';
 import { bucketEndpoint } from '../../lib/local/real/bucket-endpoint.js';
 import { newRoleKeys } from '../../lib/local/real/metadata-service.js';
 import { aCloud } from '../local/a-cloud.js';
+import { testFolder } from '../support/test-folder.js';
 
 const SCRIPTS = [
   'node.sh',
@@ -24,6 +26,10 @@ const SCRIPTS = [
 const KEYS = newRoleKeys();
 const REGION = 'eu-west-1';
 const FOLDER = 'holdfast/prod/kv';
+/** This program also covers the tests that replace the function `curl`. */
+const CURL = `#!/bin/bash
+[[ $* != *169.254.169.254* ]] || exit 7
+PATH=\${PATH#*:} exec curl "$@"`;
 
 let server: Server | undefined;
 afterEach(() => server?.close());
@@ -51,6 +57,8 @@ const start = async () => {
   const endpoint = `http://127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
   const { s3 } = cloud.clients('test');
   const Bucket = 'shop-backups';
+  const programs = testFolder();
+  writeFileSync(`${programs}/curl`, CURL, { mode: 0o755 });
   const run = async (...lines: readonly string[]) => {
     const metadata = [
       'metadata() {',
@@ -64,7 +72,7 @@ const start = async () => {
     const settings = [`Bucket=${Bucket} Path=/${FOLDER} PartBytes=5242880`, 'scratch=$(mktemp -d)'];
     const script = [SCRIPTS, ...metadata, ...settings, ...lines, 'code=$?; rm -rf "$scratch"; exit "$code"'];
     const ran = promisify(execFile)('bash', ['--norc', '-c', script.join('\n')], {
-      env: { PATH: process.env.PATH ?? '', AWS_ENDPOINT_URL_S3: endpoint },
+      env: { PATH: `${programs}:${process.env.PATH}`, AWS_ENDPOINT_URL_S3: endpoint },
     });
     return ran.then(
       ({ stdout, stderr }) => ({ code: 0, stdout, stderr }),
@@ -247,6 +255,8 @@ describe('a backup on a disk with little room', () => {
   it.each([
     [2_000, 10, 400, 512],
     [200, 2, 70, 100],
+    // etcd and ZooKeeper allocate 64 MiB for each log file.
+    [100, 1, 63, 68],
   ])(
     'with %i MiB free is ended in time, names the disk, and leaves no file',
     async (free, step, least, most) => {
