@@ -16,7 +16,7 @@ groups:
         Properties:
           Init:
             - "#!/bin/sh"
-            - until apt-get update && apt-get install -y nginx; do sleep 5; done
+            - until apt-get update; apt-get install -y nginx; do sleep 5; done
           HealthCheck:
             # The check runs on the node, so no port has to be open for it.
             HTTP: { Port: 80, Path: / }

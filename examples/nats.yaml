@@ -28,7 +28,7 @@ groups:
             set -e
             # An automatic update would restart all members on one morning.
             echo 'Unattended-Upgrade::Package-Blacklist { "nats-server"; };' >/etc/apt/apt.conf.d/nats.conf
-            type nats-server jq || until apt-get update && apt-get install -y nats-server jq; do sleep 5; done
+            type nats-server jq || until apt-get update; apt-get install -y nats-server jq; do sleep 5; done
             # In Debian 12's 2.9.10, a stream leader that returns from a partition lacks acknowledged messages, and reports no lag.
             dpkg --compare-versions "$(nats-server -v | sed 's/.*: v//')" ge 2.10.27 || { echo 'needs NATS 2.10.27 or newer: use Debian 13' >&2; exit 1; }
             # NATS bars the name of a removed server, so the name belongs to the data. It also carries the address.

@@ -27,7 +27,7 @@ groups:
             [ "$HOLDFAST_RESTORED" != 1 ] || { echo 'refuses restored data, which would join its old cluster' >&2; exit 1; }
             # An automatic update would change the version outside any rollout.
             echo 'Unattended-Upgrade::Package-Blacklist { "valkey-"; };' >/etc/apt/apt.conf.d/valkey.conf
-            type valkey-server valkey-sentinel jq || until apt-get update && apt-get install -y valkey-server valkey-sentinel jq; do sleep 5; done
+            type valkey-server valkey-sentinel jq || until apt-get update; apt-get install -y valkey-server valkey-sentinel jq; do sleep 5; done
             systemctl disable --now valkey-server valkey-sentinel
             dpkg --compare-versions "$(valkey-server -v | grep -oP 'v=\K[0-9.]+')" ge 8 || { echo 'needs Valkey 8 or newer: use Debian 13' >&2; exit 1; }
             install -d -o valkey /data/valkey

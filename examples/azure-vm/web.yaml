@@ -22,5 +22,5 @@ groups:
       Flavor:
         Plugin: vanilla
         Properties:
-          Init: ['#!/bin/bash', apt-get update && apt-get install --yes nginx]
+          Init: ['#!/bin/bash', apt-get update; apt-get install --yes nginx]
           StopCommand: { Command: systemctl stop nginx }

@@ -8,7 +8,7 @@ export const handler = flavor({
   prepare({ properties: { Megabytes = 64 } }) {
     return {
       init: `#!/bin/bash
-until apt-get update && apt-get install --yes memcached; do sleep 5; done
+until apt-get update; apt-get install --yes memcached; do sleep 5; done
 # The package has started a server that listens only on the loopback address.
 sed -i '/^-[lm] /d' /etc/memcached.conf
 { echo '-l 0.0.0.0'; echo '-m ${Megabytes}'; } >>/etc/memcached.conf

@@ -25,7 +25,7 @@ export const handler = flavor({
       tags: { role: isPrimary ? 'primary' : 'replica' },
       init: `#!/bin/bash
 set -eu
-command -v redis-server >/dev/null || until apt-get update && apt-get install --yes redis-server; do sleep 5; done
+command -v redis-server >/dev/null || until apt-get update; apt-get install --yes redis-server; do sleep 5; done
 cat >/etc/redis/redis.conf <<END
 bind 0.0.0.0
 protected-mode no

@@ -14,6 +14,6 @@ groups:
         Properties:
           Init:
             - "#!/bin/sh"
-            - until apt-get update && apt-get install -y nginx; do sleep 5; done
+            - until apt-get update; apt-get install -y nginx; do sleep 5; done
           HealthCheck: { HTTP: { Port: 80, Path: / } }
       Warm: { Size: 1 }
