@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
+import { deflateSync } from 'node:zlib';
 import type { Plugin } from 'esbuild';
 import { compactScript } from '../../lib/flavors/script/compact-script.js';
 import { documentScript } from '../../lib/flavors/script/document-script.js';
@@ -8,10 +9,17 @@ import { omitDescriptions } from './omit-descriptions.js';
 
 const CALL = /(shellFile|documentScript|compactScript)\(\s*import\.meta\.url((?:,\s*'[^']+\.sh')+),?\s*\)/g;
 
+const INFLATE = "import { inflateSync as __inflate } from 'node:zlib';";
+
+/** Returns an expression for a script, which needs `INFLATE` and takes less than half of the script's bytes. */
+const deflated = (script: string): string =>
+  `__inflate(Buffer.from('${deflateSync(script).toString('base64')}', 'base64')).toString()`;
+
 const inline = (
   filter: RegExp,
   scriptOfDocument: (module: string, file: string) => string,
   shorten = (code: string, _file: string) => code,
+  bootScriptText: (script: string) => string = JSON.stringify,
 ): Plugin => ({
   name: 'inline-shell',
   setup: (build) => {
@@ -21,9 +29,8 @@ const inline = (
         const files = list.split("'").filter((word) => word.endsWith('.sh'));
         const [file = ''] = files;
         if (name === 'shellFile') return JSON.stringify(shellFile(module, file));
-        const script =
-          name === 'compactScript' ? compactScript(module, ...files)() : scriptOfDocument(module, file);
-        return `(() => ${JSON.stringify(script)})`;
+        if (name === 'compactScript') return `(() => ${bootScriptText(compactScript(module, ...files)())})`;
+        return `(() => ${JSON.stringify(scriptOfDocument(module, file))})`;
       });
       // It would look for a file that no bundle has.
       const name = /(shellFile|documentScript|compactScript)\(\s*import\.meta\.url/.exec(contents)?.[1];
@@ -41,5 +48,13 @@ export const inlineShell = inline(
   (module, file) => documentScript(module, file)(),
 );
 
-/** For Lambda functions, which send documents by name: their bundles leave out the documents' scripts and the schemas' descriptions. */
-export const inlineBootScripts = inline(/lib[\\/](?:config|flavors)[\\/].*\.ts$/, () => '', omitDescriptions);
+/**
+ * For Lambda functions, which send documents by name: their bundles leave out the documents' scripts and the schemas' descriptions. Boot
+ * scripts are compressed, because a cold start reads the whole bundle, and a call needs at most a few of them.
+ */
+export const inlineBootScripts = inline(
+  /lib[\\/](?:config|flavors)[\\/].*\.ts$/,
+  () => '',
+  (code, file) => `${omitDescriptions(code, file)}\n${INFLATE}`,
+  deflated,
+);
