@@ -234,6 +234,10 @@ export const STORIES = {
     group: 'kv',
     steps: [created(IN_SECOND_STACK), { app: withoutGroups(IN_SECOND_STACK, 'kv') }],
   },
+  "the removal of a subnet's only member is rolled back in another stack": rolledBack(
+    kv('pet', { inSecondStack: true }),
+    kv('pet', { inSecondStack: true, members: 'b' }),
+  ),
   'a group is unprotected, removed and declared again': {
     group: 'kv',
     steps: [PROTECTED, kv('pet'), WITHOUT_KV.app, kv('pet')].map(created),
