@@ -9,6 +9,8 @@ import type { Incident } from './stories.js';
 /** The size to which a user enlarges volumes by hand. */
 export const LARGER_GIB = 60;
 export const COPY_MINUTES = 0.2;
+/** A slow move that has begun takes this long, even if its incident ends meanwhile. */
+export const SLOW_COPY_MINUTES = 20;
 
 const PROPERTIES = ['Instance', 'Properties'];
 const LOGICAL_IDS = ['Allocation', 'LogicalIDs'];
@@ -71,7 +73,7 @@ export class Incidents {
         const { settings = { copyMinutes: 0 } } = this.#store ?? {};
         // A new member gets its shards first.
         await world.advance(120);
-        settings.copyMinutes = 20;
+        settings.copyMinutes = SLOW_COPY_MINUTES;
         return this.#ends.push(() => Object.assign(settings, { copyMinutes: COPY_MINUTES }));
       }
       case 'a user freezes':

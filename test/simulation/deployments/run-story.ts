@@ -7,7 +7,7 @@ import type { Outcome } from '../simulation.js';
 import { Account, TYPES } from './account.js';
 import { type App, groupsOf, IMAGES, type Stateful, sizeOf, type Web, withKv, withWeb } from './app.js';
 import { CommandLine } from './command-line.js';
-import { COPY_MINUTES, Incidents, LARGER_GIB } from './incidents.js';
+import { COPY_MINUTES, Incidents, LARGER_GIB, SLOW_COPY_MINUTES } from './incidents.js';
 import { rehearse } from './rehearse.js';
 import type { Counted, Rule } from './rules.js';
 import { Stack, type Surroundings } from './stack.js';
@@ -165,10 +165,13 @@ class User {
     this.#say('every fault has ended');
     const app = corrected(last, this.#inForce, this.#incidents.played);
     let why: string | undefined;
-    // An interface that a cleanup has left keeps its address until its member has moved its shards.
+    // An interface that a cleanup has left keeps its address until its member has moved its shards and has shut down.
+    const retrySeconds = this.#incidents.played.has('shards move slowly')
+      ? SLOW_COPY_MINUTES * 60 + (this.#story.shutdownSeconds ?? 0)
+      : 900;
     for (const attempt of [1, 2]) {
       await this.#continueRollbacks();
-      await this.#world.advance(attempt === 1 ? 30 : 900);
+      await this.#world.advance(attempt === 1 ? 30 : retrySeconds);
       this.#account.deleteAbandonedInterfaces();
       const from = this.#inForce;
       const wasDown = this.#lacksMember(app);
