@@ -137,8 +137,14 @@ describe('the package, installed into an app from `cdk init`', () => {
     const cdk = join(ROOT, 'node_modules', '.bin', 'cdk');
     const { status, said } = run(shop, cdk, 'init', 'app', '--language', 'typescript', '--generate-only');
     expect(status, said).toBe(0);
+    // `cdk init` pins its CLI but not the library, whose newest release may need a newer CLI.
+    const { devDependencies } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
     // The example app's installation has built the repository.
-    install(shop, pack(work, repository, '--ignore-scripts'));
+    install(
+      shop,
+      pack(work, repository, '--ignore-scripts'),
+      `aws-cdk-lib@${devDependencies['aws-cdk-lib']}`,
+    );
     for (const [file, text] of Object.entries(STOCK_APP_FILES)) writeFileSync(join(shop, file), text);
   });
 
