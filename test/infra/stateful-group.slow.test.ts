@@ -98,6 +98,23 @@ describe('a StatefulGroup', () => {
     expect(bare.Repair).toBeUndefined();
   });
 
+  it("passes on a volume's sizes, also from the getters of a class", () => {
+    class DataVolume {
+      get size() {
+        return Size.gibibytes(20);
+      }
+      get maxSize() {
+        return Size.gibibytes(200);
+      }
+    }
+    const { stack, group } = statefulApp();
+    group('etcd', { volumes: { data: new DataVolume() } });
+    expect(specsOf(stack).etcd.Instance.Properties.Volumes.data.Ebs).toMatchObject({
+      VolumeSize: 20,
+      MaxVolumeSize: 200,
+    });
+  });
+
   it('does not wait for a rollout that waits for a window or a person', () => {
     const { stack, group } = statefulApp();
     const window = { Updating: { MaintenanceWindows: [{ Cron: '0 2 * * 0', Duration: '4h' }] } };
