@@ -196,6 +196,17 @@ describe('a dead pet loses its power after a minute of shutdown', () => {
 describe('a pet that needs three minutes to save its data keeps its power', () => {
   const kill = ({ nodes, id }: Group) => nodes.kill(id);
   const cutOff = ({ nodes, id }: Group) => nodes.cutOff(id);
+  const overload = ({ world, nodes, id, failingTargets }: Group) => {
+    failingTargets.add(id);
+    world.cloud.ssm.useNodes({
+      managed: nodes.managed,
+      runOnNode: async (...call) => {
+        if (call[0] !== id) return nodes.runOnNode(...call);
+        await world.clock.sleep(30_000);
+        return { exitCode: 137, stdout: '', stderr: '', timedOut: true };
+      },
+    });
+  };
   const CASES: readonly (readonly [string, Shape, (group: Group) => unknown])[] = [
     ['if its software has died', {}, kill],
     ['if only its target fails', { isBalanced: true }, (it) => it.failingTargets.add(it.id)],
@@ -224,6 +235,15 @@ describe('a pet that needs three minutes to save its data keeps its power', () =
         it.failingTargets.add(it.id);
         await it.world.advance(130);
         it.world.faults.add({ kind: 'command-lost', forMs: 70_000 });
+      },
+    ],
+    ['if it is so busy that its agent ends each check', { isBalanced: true }, overload],
+    [
+      'if it is that busy as a member with Stop',
+      { plugin: 'cluster', flavor: { ...COMMANDS, Stop: 'stop' } },
+      (it) => {
+        overload(it);
+        kill(it);
       },
     ],
     [

@@ -9,7 +9,7 @@ import type { Revision } from '../../core/spec/group-spec.js';
 import type { NodeCommand } from '../../ports/flavor.js';
 import type { NodeAnswer, NodeShell } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
-import { readAnswers, type Started } from './start-command.js';
+import { isAborted, readAnswers, type Started } from './start-command.js';
 
 /** With the waits of both checks, this pause covers the 30 s for which a check's document may run. */
 export const READ_AGAIN_SECONDS = 20;
@@ -26,6 +26,8 @@ export interface Late {
   readonly answers: ReadonlyMap<InstanceId, NodeAnswer>;
   /** The nodes without an answer that may still give one in time. */
   readonly running: readonly InstanceId[];
+  /** The nodes on which a recent command was aborted. */
+  readonly aborted: ReadonlySet<InstanceId>;
 }
 
 /** Stores the `unfinished` commands of a check, and reads the earlier ones of their nodes. */
@@ -53,7 +55,7 @@ export const lateAnswers =
     const changes = new Map(records.map((record) => [record.id, changedAt(record)]));
     // In a quorum, each answer also describes the other members.
     const oldest = quorum ? Math.max(now - VALID_IN_QUORUM_MS, ...records.map(lastChangeAt)) : now - VALID_MS;
-    const newest = await newestOutcomes(
+    const { newest, aborted } = await newestOutcomes(
       shell,
       earlier.filter((it) => it.key === key),
       nodesOf(unfinished),
@@ -63,7 +65,7 @@ export const lateAnswers =
     const answers = new Map<InstanceId, NodeAnswer>();
     for (const [id, { answer, at }] of newest) if (answer && isCurrent(id, at)) answers.set(id, answer);
     const isSilent = (id: InstanceId) => newest.has(id) && newest.get(id)?.answer === undefined;
-    return { answers, running: nodesOf(added).filter((id) => !answers.has(id) && !isSilent(id)) };
+    return { answers, running: nodesOf(added).filter((id) => !answers.has(id) && !isSilent(id)), aborted };
   };
 
 const nodesOf = (commands: readonly Started[]) => commands.flatMap(({ targets }) => targets);
@@ -80,6 +82,7 @@ const newestOutcomes = async (
   now: Instant,
 ) => {
   const outcomes = new Map<InstanceId, { readonly answer?: NodeAnswer; readonly at: Instant }>();
+  const aborted = new Set<InstanceId>();
   const open = new Set(nodes);
   for (const { command, targets, sentAt: at } of commands.toReversed()) {
     const wanted = targets.filter((id) => open.has(id) && (at >= now - VALID_MS || !outcomes.has(id)));
@@ -87,11 +90,12 @@ const newestOutcomes = async (
     const answers = await readAnswers(shell, command, wanted);
     for (const id of wanted) {
       const answer = answers.get(id);
+      if (isAborted(answer)) aborted.add(id);
       if (answer?.kind === 'done' || (answer?.kind === 'failed' && answer.unstarted)) {
         outcomes.set(id, { answer, at });
         open.delete(id);
       } else if (now >= at + OVERDUE_MS) outcomes.set(id, { at });
     }
   }
-  return outcomes;
+  return { newest: outcomes, aborted };
 };

@@ -7,7 +7,14 @@ import type { NodeAnswer } from '../../ports/node-shell.js';
 import type { Runtime } from '../runtime.js';
 import type { LateAnswers } from './late-answers.js';
 import { pacedShell } from './paced-shell.js';
-import { isNoAnswer, MOST_TARGETS, readAnswers, type Started, startCommand } from './start-command.js';
+import {
+  isAborted,
+  isNoAnswer,
+  MOST_TARGETS,
+  readAnswers,
+  type Started,
+  startCommand,
+} from './start-command.js';
 
 export interface Probing extends Pick<Runtime, 'instances' | 'shell' | 'clock' | 'clusters' | 'plugins'> {
   /** Without it, an answer after the wait is lost. */
@@ -32,6 +39,8 @@ export interface Gaps {
   readonly unheard: Set<InstanceId>;
   /** The member's own agent is not Online, or returned nothing. */
   readonly unreached: Set<InstanceId>;
+  /** This command or a recent one was aborted, so the missing answer does not show that the node is silent. */
+  readonly aborted: Set<InstanceId>;
   /** The command may still finish in time, and the next check reads it. */
   readonly running: Set<InstanceId>;
   /** A call failed, so the check did not run or was not read. */
@@ -44,7 +53,13 @@ export const runProbe = async (
   probe: Probe,
   ids: readonly InstanceId[],
 ): Promise<Gaps & { readonly answer: ProbeAnswer }> => {
-  const gaps: Gaps = { unheard: new Set(), unreached: new Set(), running: new Set(), unasked: new Map() };
+  const gaps: Gaps = {
+    unheard: new Set(),
+    unreached: new Set(),
+    aborted: new Set(),
+    running: new Set(),
+    unasked: new Map(),
+  };
   const shell = pacedShell(runtime, { pauseMs: PAUSE_MS, retryUntil: runtime.clock.now() + MAX_WAIT_MS });
   return { ...gaps, answer: await answerTo({ ...runtime, shell }, probe, ids, gaps) };
 };
@@ -78,7 +93,7 @@ const runCommand = async (
   runtime: Probing,
   probe: CommandProbe,
   ids: readonly InstanceId[],
-  { unheard, unreached, running, unasked }: Gaps,
+  { unheard, unreached, aborted, running, unasked }: Gaps,
 ): Promise<ProbeAnswer> => {
   const asked = await nodesToAsk(runtime, probe, ids);
   const sentAt = runtime.clock.now();
@@ -103,6 +118,7 @@ const runCommand = async (
   const lost = asked.filter((id) => !byInstance.has(id));
   if (probe.kind === 'each') {
     for (const id of lost) unheard.add(id);
+    for (const id of lost) if (isAborted(answers.get(id)) || late?.aborted.has(id)) aborted.add(id);
     for (const id of late?.running ?? []) running.add(id);
     for (const [id, error] of denied) unasked.set(id, unreadBy(error));
     for (const id of ids) if (!byInstance.has(id) && !unstarted.has(id)) unreached.add(id);

@@ -47,6 +47,13 @@ export const readAnswers = async (
     : shell.readAll(command, nodes);
 };
 
+/**
+ * Whether a command has ended without a result, but not because its node is silent. For example, only a living agent reports
+ * `ExecutionTimedOut` (Systems Manager User Guide, "Understanding command timeout values").
+ */
+export const isAborted = (answer: NodeAnswer | undefined): boolean =>
+  answer?.kind === 'failed' && !answer.undelivered;
+
 /** Whether an error says nothing about the nodes, so that a later attempt may get an answer. */
 export const isNoAnswer = (error: unknown): boolean =>
   isTransient(error) || error instanceof RefusedError || error instanceof NotFoundError;
