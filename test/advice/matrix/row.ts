@@ -24,7 +24,24 @@ export const outages: Simulation<Facts> = {
       };
     },
   },
-  mutants: [],
+  mutants: [
+    {
+      name: 'name no dead server of a lost quorum',
+      file: 'lib/core/state/cluster-problems.ts',
+      find: ', ...deadServersAmong(members, cluster)',
+      replace: '',
+      rule: 'service',
+      story: 'etcd3/mostServers/none',
+    },
+    {
+      name: 'hide why the successors of a cluster that is down fail',
+      file: 'lib/core/problem/obstacles.ts',
+      find: 'outages.every((outage) => blocksReturn(it, outage))',
+      replace: 'false',
+      rule: 'service',
+      story: 'etcd3/noMount/none',
+    },
+  ],
   summarize: (played) => {
     const laws = played.flatMap(({ facts }) => facts).sort();
     const failed = played.filter(({ facts }) => facts.length > 0).length;

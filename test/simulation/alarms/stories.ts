@@ -85,6 +85,33 @@ export const STORIES = {
       return commit('ami-0def', { HealthCheck: { HTTP: { Port: 80 } } });
     },
   },
+  "a pet's release and its fallbacks fail their check": {
+    size: 1,
+    arePets: true,
+    begin: ({ world, at, grace }) => {
+      const properties = { Repair: { Grace: `${grace}m` }, Updating: { HealthTimeout: '5m' } };
+      const commit = (ImageId: string, flavor = {}) =>
+        world.commit(pets(ID, ['a'], { run: { ImageId }, flavor, properties }));
+      const flavor = { HealthCheck: { HTTP: { Port: 80 } } };
+      let brokenSince = Number.POSITIVE_INFINITY;
+      const works = (id: string) => (world.books.get(id)?.launchedAt ?? 0) < brokenSince;
+      world.cloud.ssm.useNodes({
+        managed: () => world.members(ID).map(({ id }) => ({ instanceId: id, pingStatus: 'Online' })),
+        runOnNode: async (id) => ({
+          exitCode: 0,
+          stdout: `check ${works(id) ? 'passes 0' : 'fails 9 connection refused'}\nend 1\n`,
+          stderr: '',
+        }),
+      });
+      at(8, () => {
+        brokenSince = world.now();
+        return commit('ami-0abc', flavor);
+      });
+      at(faultMinutes(grace), () => commit('ami-0def'));
+      return commit('ami-0def', flavor);
+    },
+    raises: 'GroupsDivergent',
+  },
   'capacity returns, and boots fail': {
     size: 2,
     begin: (scene) => {

@@ -118,6 +118,20 @@ const INCIDENTS: Readonly<Record<string, Incident>> = {
       if (!(await it.wait(6, it.isComplete))) throw new Violation('returns', 'the release was not replaced');
     },
   },
+  'replaced-while-attachments-hang': {
+    appliesTo: ({ size, mount, plugin }) => size === 3 && mount !== undefined && plugin === 'etcd',
+    play: async (it) => {
+      const before = it.members();
+      const successor = () => it.members().find((id) => !before.includes(id));
+      const fault = it.world.faults.add({ kind: 'hang', service: 'EC2', operation: 'AttachVolume' });
+      it.world.cloud.ec2.others.terminate(before[0] ?? '');
+      await it.wait(5, () => successor() !== undefined);
+      const first = successor();
+      if (!(await it.wait(15, () => successor() !== first)))
+        throw new Violation('returns', `${first} keeps waiting for its volume`);
+      it.world.faults.remove(fault);
+    },
+  },
   deleted: {
     appliesTo: ({ size }) => size === 3,
     play: async (it) => {
