@@ -6,6 +6,7 @@ import { bundleLambdas } from '../../bin/build/bundle-lambdas.js';
 import { deferSchemas } from '../../bin/build/defer-schemas.js';
 import { UNUSED_CLIENTS } from '../../bin/build/omit-clients.js';
 import { FUNCTIONS } from '../../lib/core/deployment.js';
+import { flavorRegistry } from '../../lib/flavors/index.js';
 import { type Synthesized, synthesizedWith } from '../support/synthesized.js';
 import { testFolder } from '../support/test-folder.js';
 import { entry as sources } from './bundled-parser.js';
@@ -62,6 +63,17 @@ describe('a bundled function', () => {
         }),
       );
     expect(new Set(outcomes)).toEqual(new Set([true, false]));
+  });
+
+  it('gives every example the user data and the config hash that the sources do', () => {
+    const plugins = readdirSync(EXAMPLES)
+      .filter((file) => /\.(?:json|yaml)$/.test(file))
+      .flatMap((file) => {
+        const expected = sources.launches(example(file), file);
+        expect(bundled.launches(example(file), file), file).toEqual(expected);
+        return expected.map(({ plugin }) => plugin);
+      });
+    expect(plugins).toEqual(expect.arrayContaining([...flavorRegistry().known]));
   });
 
   it('names the client that it was built without', async () => {
