@@ -274,6 +274,14 @@ describe('a backup on a disk with little room', () => {
     expect(code).toBe(69);
   });
 
+  it('needs no room for a second copy if it has only one part', async () => {
+    const { code, stdout } = await save(
+      12,
+      'head -c 4M /dev/zero >"$1/file"; md5sum() { sleep 0.3; command md5sum; }',
+    );
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/^stored 4194304 /)]);
+  });
+
   it('is stored if it is small', async () => {
     const { code, stdout } = await save(70, 'head -c 5000000 /dev/urandom >"$1/file"');
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^stored 5000000 /)]);
