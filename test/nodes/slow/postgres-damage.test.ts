@@ -6,7 +6,14 @@ import { archiveObjects, type Damage } from '../support/archive-objects.js';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { leaderCluster } from '../support/leader-cluster.js';
 import { POSTGRES } from '../support/leader-examples.js';
-import { CLONE, faultyS3, ID, postgresArchive, smaller } from '../support/postgres-archive.js';
+import {
+  CLONE,
+  faultyS3,
+  ID,
+  PROOF_NEXT_PAGE,
+  postgresArchive,
+  smaller,
+} from '../support/postgres-archive.js';
 
 const SEGMENT = /\/[0-9A-F]{24}-/;
 const BACKREST = 'cd /; runuser -u postgres -- pgbackrest --stanza=db';
@@ -156,7 +163,7 @@ describeOnNodes("the proof of PostgreSQL's archive", () => {
     };
     for (const key of fillers) await set(key, Buffer.from('x'));
     expect(await prove()).toEqual(whole());
-    Object.assign(s3, { mode: 'deny', only: /continuation-token/ });
+    Object.assign(s3, { mode: 'deny', only: PROOF_NEXT_PAGE });
     expect((await prove()).failed).toMatch(/cannot list the archive: .*403/);
   });
 

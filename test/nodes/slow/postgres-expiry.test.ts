@@ -4,7 +4,14 @@ import { describeOnNodes } from '../support/describe-on-nodes.js';
 import { leaderCluster } from '../support/leader-cluster.js';
 import { POSTGRES } from '../support/leader-examples.js';
 import { holdfastOn } from '../support/page-on-nodes.js';
-import { CLONE, faultyS3, ID, postgresArchive, smaller } from '../support/postgres-archive.js';
+import {
+  CLONE,
+  faultyS3,
+  ID,
+  PROOF_NEXT_PAGE,
+  postgresArchive,
+  smaller,
+} from '../support/postgres-archive.js';
 
 /** A check takes the base backup itself after twice this time, so a busy machine needs some room. */
 const EVERY_SECONDS = 150;
@@ -43,7 +50,7 @@ describeOnNodes('an aged PostgreSQL', () => {
     const refusal = (view: Awaited<ReturnType<typeof backup>>) =>
       view?.Failed?.Reason.match(/cannot list.*/)?.[0];
     expect(refusal(await checksUntil((view) => Boolean(view?.Newest ?? refusal(view))))).toBeUndefined();
-    expect(s3.requests.filter((it) => /continuation-token=.*%2F$/.test(it)).length).toBeGreaterThan(1);
+    expect(s3.requests.filter((it) => PROOF_NEXT_PAGE.test(it)).length).toBeGreaterThan(1);
   });
 
   it('restarts after its first certificates have expired, and serves a client that verifies it', async () => {

@@ -27,6 +27,9 @@ export const smaller =
     return stringify({ groups }, { aliasDuplicateObjects: false });
   };
 
+/** The proof's request for a further page. pgBackRest continues its listings too, but has a `delimiter` after the token. */
+export const PROOF_NEXT_PAGE = /continuation-token=[^&]+&list-type=/;
+
 /** An S3 that a test can make refuse or hold all requests. */
 export function faultyS3() {
   const s3 = {
