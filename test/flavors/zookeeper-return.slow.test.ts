@@ -24,6 +24,8 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 interface Disk {
   /** The ensemble that the disk's server belonged to. */
   readonly ensemble?: string;
+  /** The ID of an ensemble that an interrupted recovery or restore has begun on the disk. */
+  readonly unfinished?: string;
   /** What is under the ensemble's path. */
   readonly parameters: Readonly<Record<string, string>>;
   /** The configuration of those that serve; absent when nobody does. */
@@ -33,7 +35,7 @@ interface Disk {
 }
 
 /** A machine that gets the disk of server 2, at 10.0.0.2, whose data is `old`. */
-const bootWith = ({ ensemble = '', parameters, serving = '', role = 'participant' }: Disk) => {
+const bootWith = ({ ensemble = '', unfinished, parameters, serving = '', role = 'participant' }: Disk) => {
   const known = Object.entries(parameters).map(([name, value]) => `[/holdfast/us/zk/${name}]=${value}`);
   const script = [
     ...SCRIPTS,
@@ -55,6 +57,7 @@ const bootWith = ({ ensemble = '', parameters, serving = '', role = 'participant
     `sed -i 2s/participant/${role}/ zoo.cfg.dynamic.5`,
     'echo "dynamicConfigFile=$Home/zoo.cfg.dynamic.5" >zoo.cfg; echo 2 >myid; echo i-old >instance',
     ensemble === '' ? '' : `echo ${ensemble} >cluster`,
+    unfinished === undefined ? '' : `echo ${unfinished} >cluster.new`,
     'cd /; keep_home; echo "code $?"',
     'if [ -e "$Home/zoo.cfg" ]; then echo "server $(cat "$Home/myid") of $(own_file | sed "s#.*/##") on $(cat "$Home/instance")"; fi',
     '[ ! -e "$DataDir/version-2" ] || echo "has $(cat "$DataDir/version-2/log.1")"',
@@ -91,6 +94,26 @@ describe('a machine with the disk of a ZooKeeper server', () => {
     [
       'joins as a new one when that server had no vote yet',
       { ensemble: 'a', parameters: { cluster: 'a' }, role: 'observer' },
+      NEW,
+    ],
+    [
+      'joins as a new one when the others serve after an interrupted recovery, so that it does not run alone beside them',
+      { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'a' }, serving: LISTED },
+      NEW,
+    ],
+    [
+      'keeps the data of an interrupted recovery when nobody serves',
+      { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'a' } },
+      BACK,
+    ],
+    [
+      'keeps the data of a recovery that was interrupted after it published its ID',
+      { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'b' } },
+      BACK,
+    ],
+    [
+      'joins as a new one when another recovery has replaced the interrupted one',
+      { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'c' } },
       NEW,
     ],
   ])('%s', (_, disk, outcome) => {
