@@ -45,10 +45,14 @@ export const watchAlarms = (
   const uploads = new Map<string, { isRefused: boolean }>();
   let divergentSince = new Map<string, number>();
   let missingSince = new Map<string, number>();
+  let lastSweepAt = now();
 
   const firing = (metrics: readonly Metric[]): ReadonlyMap<string, Explains> => {
     const alarms = new Map<string, Explains>();
     const divergent = new Map<string, number>();
+    // A group's alarm treats missing data as not breaching, so it starts afresh after a whole window without a sweep.
+    if (now() - lastSweepAt >= DIVERGED_MS) divergentSince.clear();
+    lastSweepAt = now();
     for (const { name, value, group } of metrics) {
       if (value <= (name === 'OldestDivergenceSeconds' ? DIVERGED_MS / 1000 : 0)) continue;
       if (ENTRY_OF[name] !== undefined) alarms.set(name, ENTRY_OF[name]);
