@@ -233,6 +233,7 @@ describe('ZooKeeper', () => {
   const STUBS = `
     Start=0
     meanwhile() { :; }
+    ask() { false; }
     is_member() { :; }; stop_server() { :; }; server_pid() { echo $$; }; nodes() { echo 5; }; serves() { false; }
     start_server() { Since=$SECONDS; }
     servers() { [ -n "\${Since:-}" ] && { meanwhile; ((SECONDS - Since >= Start)); } && echo '1 10.0.0.1 participant'; }
@@ -241,7 +242,9 @@ describe('ZooKeeper', () => {
     aNode(
       'zookeeper',
       `mkdir -p holdfast/zookeeper data/version-2; echo 1 >data/version-2/acceptedEpoch; cd holdfast/zookeeper
-      echo "dataDir=$Here/data" >zoo.cfg; echo 1 >myid; echo old >cluster`,
+      echo "dataDir=$Here/data" >zoo.cfg; echo 1 >myid; echo old >cluster
+      echo "dynamicConfigFile=$PWD/zoo.cfg.dynamic" >>zoo.cfg
+      for id in 1 2 3; do echo "server.$id=10.0.0.$id:2888:3888:participant;0.0.0.0:2181"; done >zoo.cfg.dynamic`,
       STUBS,
     );
   /** A successor sets the data aside unless these two IDs are equal. */
@@ -268,6 +271,18 @@ describe('ZooKeeper', () => {
       'old\nold',
       minutes,
     ]);
+  });
+
+  it.each([
+    ['leader', 65, /^old\nold$/, 'stopped\nstopped'],
+    ['follower', 0, /^([0-9a-f]{16})\n\1$/, 'stopped'],
+  ])('yields only to another leader if a former peer is a %s after the start', (mode, status, ids, stops) => {
+    const node = server();
+    const stubs = `Start=600; stop_server() { echo stopped >>"$Here/stops"; }
+      mode() { if [ "$1" = 10.0.0.1 ]; then echo leader; elif [ "$1" = 10.0.0.3 ] && [ -n "\${Since:-}" ]; then echo ${mode}; fi; }`;
+    expect(node.run('recover', stubs).status).toBe(status);
+    expect(node.sh(IDS)).toMatch(ids);
+    expect(node.sh('cat stops')).toBe(stops);
   });
 
   it('refuses a second recovery while the first runs', () => {

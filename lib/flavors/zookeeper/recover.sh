@@ -7,9 +7,15 @@ refuse_second
 if ! alone; then
   if serves 127.0.0.1; then say 'the ensemble is healthy: there is nothing to recover'; exit 0; fi
   epoch=$(cat "$data/version-2/acceptedEpoch") || exit 1
+  peers=$(fields <"$(own_file)" | cut -d ' ' -f 2 | grep -vxF "$address")
   note_wait
   stop_server
   start_alone "$epoch"
+  # The others can regain their quorum during a long start, and may have taken writes. Holdfast then replaces this stopped server, and
+  # its successor joins them.
+  for peer in $peers; do
+    [ "$(mode "$peer")" != leader ] || { stop_server; refuse "$peer leads the ensemble again: this member has to be replaced, not the ensemble"; }
+  done
 fi
 tell_all
 say "runs alone as server $id"
