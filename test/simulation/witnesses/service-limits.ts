@@ -14,4 +14,6 @@ export const SERVICE_LIMITS = {
   growth: 'A larger size can wait for a rollout',
   /** Ends like any loss, counted from the termination, and whenever fewer than the minimum available serve. */
   booting: 'a rollout can replace an outdated stand-in that is still booting',
+  /** A rollout keeps its `MaxSurge` during a drain. Ends as `booting` does. */
+  draining: 'drain a failed member before it launches the successor',
 } as const;

@@ -183,34 +183,41 @@ export class ServiceWitness {
       check(
         'service',
         group.serving.size + recent >= size ||
-          group.serving.size + recent + this.#rolledWhileBooting(group, size, since) >= size,
+          group.serving.size + recent + this.#delayedByRollout(group, size, since) >= size,
         () =>
           `${STACKS[plane]} "${id}": ${group.serving.size} of ${size} are in service, and only ${recent} were lost in the last ${backMs(this.#parts) / MINUTE_MS} minutes`,
       );
   }
 
-  /**
-   * The limit `booting`: outdated replacements that a rollout has terminated before they served, if it keeps its minimum available.
-   * Only one counts for each failed member, so a loop of launches and terminations is not excused.
-   */
-  #rolledWhileBooting(group: Group, size: number, since: number): number {
+  /** The places that a rollout has delayed by terminating outdated instances, if it keeps its minimum available. */
+  #delayedByRollout(group: Group, size: number, since: number): number {
     const { plane, id, declared, serving, served, failedAt } = group;
     const { clock, ec2 } = this.#parts.cloud;
     const documents = declared.documents(clock.now());
     if (documents.some((it) => serving.size < allowanceOf(it, size).floor)) return 0;
     const versions = documents.map((it) => Object(it).Instance.Properties.Tags?.Version);
-    return ec2.books
+    const outdated = ec2.books
       .all()
-      .filter((it) => it.endedBy === 'api' && !served.has(it.id) && !this.#harmed.has(it.id))
       .filter(
-        ({ tagsAtLaunch: tags }) =>
+        ({ endedBy, tagsAtLaunch: tags }) =>
+          endedBy === 'api' &&
           tags['holdfast.stack'] === STACKS[plane] &&
           tags['infrakit.group'] === id &&
           tags['holdfast.warm'] === undefined &&
           !versions.includes(tags.Version),
-      )
+      );
+    // The limit `booting`. Only one counts for each failed member, so a loop of launches and terminations is not excused.
+    const booting = outdated
+      .filter((it) => !served.has(it.id) && !this.#harmed.has(it.id))
       .slice(0, failedAt.size)
-      .filter(({ endedAt = NEVER }) => endedAt > since).length;
+      .filter(({ endedAt = NEVER }) => endedAt > since);
+    // The limit `draining`. A member that was not even terminated within the usual time is not excused.
+    const drained = outdated.filter(({ id, endedAt = NEVER }) => {
+      const failed = failedAt.get(id) ?? NEVER;
+      return failed <= since && since < endedAt && endedAt < failed + backMs(this.#parts);
+    });
+    const isBalanced = documents.every((it) => Object(it).Instance.Properties.TargetGroupARNs?.length > 0);
+    return booting.length + (isBalanced ? drained.length : 0);
   }
 
   /**
