@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { groupId } from '../../../lib/core/base/ids.js';
 import { METRIC_NAMESPACE } from '../../../lib/core/deployment.js';
 import { synthesized } from '../../support/synthesized.js';
 import { ENTRY_OF, watchAlarms } from './alarms.js';
@@ -27,7 +28,7 @@ it.each([
     now = minute * 60_000;
     law.onMetrics([
       { name: 'GroupsDivergent', value: 1, unit: 'Count' },
-      { name: 'Divergence', value: 1, unit: 'Count', group: 'web' },
+      { name: 'Divergence', value: 1, unit: 'Count', group: groupId('web') },
     ]);
     await new Promise(setImmediate);
   }
