@@ -274,7 +274,7 @@ describe('ZooKeeper', () => {
   });
 
   it.each([
-    ['leader', 65, /^old\nold$/, 'stopped\nstopped'],
+    ['leader', 65, /^old$/, 'stopped\nstopped'],
     ['follower', 0, /^([0-9a-f]{16})\n\1$/, 'stopped'],
   ])('yields only to another leader if a former peer is a %s after the start', (mode, status, ids, stops) => {
     const node = server();
@@ -283,6 +283,13 @@ describe('ZooKeeper', () => {
     expect(node.run('recover', stubs).status).toBe(status);
     expect(node.sh(IDS)).toMatch(ids);
     expect(node.sh('cat stops')).toBe(stops);
+  });
+
+  it('leaves no configuration to start alone with after it has yielded', () => {
+    const node = server();
+    expect(node.run('recover', 'mode() { echo leader; }').status).toBe(65);
+    expect(node.sh('ls holdfast/zookeeper')).toBe('myid\nzoo.cfg');
+    expect(node.run('look', 'report_disk() { :; }').stderr).toContain('data learner');
   });
 
   it('refuses a second recovery while the first runs', () => {

@@ -14,7 +14,12 @@ if ! alone; then
   # The others can regain their quorum during a long start, and may have taken writes. Holdfast then replaces this stopped server, and
   # its successor joins them.
   for peer in $peers; do
-    [ "$(mode "$peer")" != leader ] || { stop_server; refuse "$peer leads the ensemble again: this member has to be replaced, not the ensemble"; }
+    [ "$(mode "$peer")" = leader ] || continue
+    stop_server
+    # With these files, a reboot or a successor could start this server alone, and the others would follow it and lose their writes.
+    rm -f "$Home"/{cluster,zoo.cfg.dynamic}*
+    flush
+    refuse "$peer leads the ensemble again: this member has to be replaced, not the ensemble"
   done
 fi
 tell_all
