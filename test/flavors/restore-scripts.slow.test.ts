@@ -285,10 +285,17 @@ describe('ZooKeeper', () => {
     expect(node.sh('cat stops')).toBe(stops);
   });
 
+  it('keeps the former configuration through two recoveries that do not finish', () => {
+    const node = server();
+    for (const _ of [1, 2]) expect(node.run('recover', 'Start=9999; server_pid() { :; }').status).toBe(1);
+    const former = 'sed -n s/^dynamicConfigFile=//p holdfast/zookeeper/zoo.cfg.old';
+    expect(node.sh(`grep -c participant "$(${former})"`)).toBe('3');
+  });
+
   it('leaves no configuration to start alone with after it has yielded', () => {
     const node = server();
     expect(node.run('recover', 'mode() { echo leader; }').status).toBe(65);
-    expect(node.sh('ls holdfast/zookeeper')).toBe('myid\nzoo.cfg');
+    expect(node.sh('ls holdfast/zookeeper')).toBe('myid\nzoo.cfg\nzoo.cfg.old');
     expect(node.run('look', 'report_disk() { :; }').stderr).toContain('data learner');
   });
 

@@ -57,7 +57,10 @@ const bootWith = ({ ensemble = '', unfinished, parameters, serving = '', role = 
     `sed -i 2s/participant/${role}/ zoo.cfg.dynamic.5`,
     'echo "dynamicConfigFile=$Home/zoo.cfg.dynamic.5" >zoo.cfg; echo 2 >myid; echo i-old >instance',
     ensemble === '' ? '' : `echo ${ensemble} >cluster`,
-    unfinished === undefined ? '' : `echo ${unfinished} >cluster.new`,
+    unfinished === undefined
+      ? ''
+      : `echo ${unfinished} >cluster.new; cp zoo.cfg zoo.cfg.old; sed -n 2p zoo.cfg.dynamic.5 >zoo.cfg.dynamic.alone
+         echo "dynamicConfigFile=$Home/zoo.cfg.dynamic.alone" >zoo.cfg`,
     'cd /; keep_home; echo "code $?"',
     'if [ -e "$Home/zoo.cfg" ]; then echo "server $(cat "$Home/myid") of $(own_file | sed "s#.*/##") on $(cat "$Home/instance")"; fi',
     '[ ! -e "$DataDir/version-2" ] || echo "has $(cat "$DataDir/version-2/log.1")"',
@@ -102,14 +105,14 @@ describe('a machine with the disk of a ZooKeeper server', () => {
       NEW,
     ],
     [
-      'keeps the data of an interrupted recovery when nobody serves',
+      'returns to the configuration before an interrupted recovery when nobody serves',
       { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'a' } },
       BACK,
     ],
     [
       'keeps the data of a recovery that was interrupted after it published its ID',
       { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'b' } },
-      BACK,
+      ['code 0', 'server 2 of zoo.cfg.dynamic.alone on i-new', 'has old'],
     ],
     [
       'joins as a new one when another recovery has replaced the interrupted one',

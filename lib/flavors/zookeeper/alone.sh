@@ -10,10 +10,13 @@ alone() { [ "$(servers 127.0.0.1)" = "$id $address participant" ]; }
 start_alone() {
   local file
   file=$Home/zoo.cfg.dynamic.$(printf '%x' $((($1 << 32) + 0xffffffff)))
-  rm -f "$Home"/zoo.cfg.dynamic*
+  # A successor returns to the former configuration if this id is never published.
+  [ -e "$Home/cluster.new" ] || cp -p "$Home"/zoo.cfg{,.old}
+  openssl rand -hex 8 >"$Home/cluster.new"
+  flush
+  rm -f "$Home/zoo.cfg.dynamic.next"
   entry "$id" "$address" participant >"$file"
   sed -i "s|^dynamicConfigFile=.*|dynamicConfigFile=$file|" "$Home/zoo.cfg"
-  openssl rand -hex 8 >"$Home/cluster.new"
   chown zookeeper: "$Home"/zoo.cfg*
   start_server 8>&-
   # The supervisor starts the server again after each failure, so only the first minute allows for another process.
