@@ -13,6 +13,7 @@ const SCRIPTS = [
   'zookeeper/supervise.sh',
   'zookeeper/return.sh',
 ].map((file) => shellFile(import.meta.url, `../../lib/flavors/${file}`));
+const BOOT = shellFile(import.meta.url, '../../lib/flavors/zookeeper/boot.sh');
 const STOP = shellFile(import.meta.url, '../../lib/flavors/zookeeper/stop.sh');
 
 let folder: string;
@@ -32,10 +33,18 @@ interface Disk {
   readonly serving?: string;
   /** The server's role in its own configuration. */
   readonly role?: string;
+  readonly isOnlyServer?: boolean;
 }
 
 /** A machine that gets the disk of server 2, at 10.0.0.2, whose data is `old`. */
-const bootWith = ({ ensemble = '', unfinished, parameters, serving = '', role = 'participant' }: Disk) => {
+const bootWith = ({
+  ensemble = '',
+  unfinished,
+  parameters,
+  serving = '',
+  role = 'participant',
+  isOnlyServer,
+}: Disk) => {
   const known = Object.entries(parameters).map(([name, value]) => `[/holdfast/us/zk/${name}]=${value}`);
   const script = [
     ...SCRIPTS,
@@ -55,15 +64,17 @@ const bootWith = ({ ensemble = '', unfinished, parameters, serving = '', role = 
     'mkdir -p "$DataDir/member" "$DataDir/version-2"; echo old >"$DataDir/version-2/log.1"; cd "$DataDir/member" || exit',
     `printf 'server.%s=10.0.0.%s:2888:3888:participant;0.0.0.0:2181\\n' 1 1 2 2 3 3 >zoo.cfg.dynamic.5`,
     `sed -i 2s/participant/${role}/ zoo.cfg.dynamic.5`,
+    isOnlyServer ? "sed -i '1d; 3d' zoo.cfg.dynamic.5" : '',
     'echo "dynamicConfigFile=$Home/zoo.cfg.dynamic.5" >zoo.cfg; echo 2 >myid; echo i-old >instance',
     ensemble === '' ? '' : `echo ${ensemble} >cluster`,
     unfinished === undefined
       ? ''
-      : `echo ${unfinished} >cluster.new; cp zoo.cfg zoo.cfg.old; sed -n 2p zoo.cfg.dynamic.5 >zoo.cfg.dynamic.alone
+      : `echo ${unfinished} >cluster.new; cp zoo.cfg zoo.cfg.old; grep ^server.2 zoo.cfg.dynamic.5 >zoo.cfg.dynamic.alone
          echo "dynamicConfigFile=$Home/zoo.cfg.dynamic.alone" >zoo.cfg`,
     'cd /; keep_home; echo "code $?"',
     'if [ -e "$Home/zoo.cfg" ]; then echo "server $(cat "$Home/myid") of $(own_file | sed "s#.*/##") on $(cat "$Home/instance")"; fi',
     '[ ! -e "$DataDir/version-2" ] || echo "has $(cat "$DataDir/version-2/log.1")"',
+    '[ ! -e "$Home/cluster.new" ] || echo unfinished',
     'for one in "$DataDir"/version-2.old-*; do [ ! -e "$one" ] || echo "kept $(cat "$one/log.1") aside"; done',
     `for name in "\${!Known[@]}"; do echo "\${name#/holdfast/us/zk/} \${Known[$name]}"; done | grep -v token | sort`,
   ];
@@ -107,6 +118,11 @@ describe('a machine with the disk of a ZooKeeper server', () => {
     [
       'returns to the configuration before an interrupted recovery when nobody serves',
       { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'a' } },
+      [...BACK, 'unfinished'],
+    ],
+    [
+      'ends an interrupted recovery if it has been the only server',
+      { ensemble: 'a', unfinished: 'b', parameters: { cluster: 'a' }, isOnlyServer: true },
       BACK,
     ],
     [
@@ -132,6 +148,19 @@ describe('a machine with the disk of a ZooKeeper server', () => {
       'ids/2 10.0.0.2',
       'ids/3 10.0.0.3',
     ]);
+  });
+
+  it.each([
+    ['starts its server', 'joined', 'started\n'],
+    ['starts no server during an unfinished recovery', 'joined cluster.new', ''],
+  ])('%s', (_, files, said) => {
+    const script = [
+      `Home='${folder}' Path=/zk; cd "$Home"; touch zoo.cfg ${files}`,
+      'for name in needs_curl keep_trying metadata serve_own keep_renewing keep_home; do eval "$name() { :; }"; done',
+      'start_server() { echo started; }',
+      BOOT.replace(/^exec >>.*$/m, ''),
+    ];
+    expect(spawnSync('bash', ['-s'], { input: script.join('\n'), encoding: 'utf8' }).stdout).toBe(said);
   });
 
   it('waits while another server republishes the parameters', () => {
