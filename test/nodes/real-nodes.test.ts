@@ -166,6 +166,11 @@ describeOnNodes('real nodes', () => {
     await world.until('heard', async () => (await heard()) === 'hello\n', 10);
   });
 
+  it('end a command that is stopped and then killed, as in the last phase of a shutdown', async () => {
+    const script = '(sleep 0.3; kill -KILL $$) & kill -STOP $$';
+    expect(await world.exec(idOf('web'), script, 10_000)).toMatchObject({ timedOut: false });
+  });
+
   it('fail their status check and are replaced after a crash', async () => {
     const before = idOf('boss');
     await world.kill(before);
