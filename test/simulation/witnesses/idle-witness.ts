@@ -82,6 +82,21 @@ export const failedCattle = (
     .map(({ id }) => id);
 };
 
+/** The members that are set aside until a user starts them again (docs/internals/protocol/members.md#members-that-somebody-stops). */
+export const stoppedPastGrace = (
+  { stack, table, truth }: OrderWitnessParts,
+  group: GroupRecord,
+): readonly string[] => {
+  const { Grace = '10m' } = Object(propertiesOf(table, group)).Repair ?? {};
+  const graceMs = (parseDuration(Grace) ?? 0) - SKEW_MS;
+  return truth
+    .members(stack, group.id)
+    .filter(
+      ({ id, state }) => state === 'stopped' && !truth.halted.has(id) && truth.unchangedFor(id) >= graceMs,
+    )
+    .map(({ id }) => id);
+};
+
 /** The members that a commit does not put in service by outdating them, since they have answered no check in ten minutes. */
 export const longUnanswered = (
   { stack, truth, health, now }: OrderWitnessParts,

@@ -21,7 +21,7 @@ import { checkZones, isLeavingZone, isMoving, PLANNED_MS } from './evacuation-wi
 import { checkGates } from './gate-witness.js';
 import type { HealthAnswers } from './health-answers.js';
 import { checkDeadlines } from './hook-witness.js';
-import { failedCattle, haltingOrUnreached, longUnanswered } from './idle-witness.js';
+import { failedCattle, haltingOrUnreached, longUnanswered, stoppedPastGrace } from './idle-witness.js';
 import { returnsWithData } from './kept-witness.js';
 import { mayBeOutdated } from './outdated.js';
 import { checkSilentEnd, namedSilent } from './silent-witness.js';
@@ -349,9 +349,12 @@ const checkLaunches = (
   // A place may be refilled beside a spare, but a failed member gets no stand-in beside one.
   const standIns = live.filter(({ id }) => truth.exceptions.isStandIn(id, group.id)).length;
   const isForPlaces = added.every((it) => !('standIn' in it));
-  // A failed member that is being terminated has left its place, so its stand-in is a spare too.
-  const ending = orders.filter((it) => terminatesInstance(it) && failing.has(it.instance)).length;
-  const spares = isForPlaces ? Math.max(0, standIns - (failing.size - ending)) : 0;
+  // A failed member that is being terminated or is set aside has left its place, so its stand-in is a spare too.
+  const left = new Set<string>([
+    ...orders.filter(terminatesInstance).map(({ instance }) => instance),
+    ...stoppedPastGrace(parts, group),
+  ]);
+  const spares = isForPlaces ? Math.max(0, standIns - [...failing].filter((id) => !left.has(id)).length) : 0;
   // Warm members do not count towards the size.
   if (added.some(({ warm }) => !warm))
     check(
