@@ -87,8 +87,8 @@ export const stoppedPastGrace = (
   { stack, table, truth }: OrderWitnessParts,
   group: GroupRecord,
 ): readonly string[] => {
-  const { Grace = '10m' } = Object(propertiesOf(table, group)).Repair ?? {};
-  const graceMs = (parseDuration(Grace) ?? 0) - SKEW_MS;
+  const { Grace = '10m', UnhealthyTimeout = Grace } = Object(propertiesOf(table, group)).Repair ?? {};
+  const graceMs = (parseDuration(UnhealthyTimeout) ?? 0) - SKEW_MS;
   return truth
     .members(stack, group.id)
     .filter(
