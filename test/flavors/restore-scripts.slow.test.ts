@@ -292,6 +292,18 @@ describe('ZooKeeper', () => {
     expect(node.sh(`grep -c participant "$(${former})"`)).toBe('3');
   });
 
+  it.each([
+    ['a successor', 'systemctl() { false; }', 'none', /data voter\n.*after an unfinished recovery$/],
+    ['the instance that ran it', '', 'down', /data voter\n.*server is down$/],
+  ])('reports the server of %s after an unfinished recovery', (_, stubs, mode, notes) => {
+    const node = server();
+    const look = () => node.run('look', `report_disk() { :; }; recent_log() { :; }; ${stubs}`);
+    expect(look().stdout).toMatch(/^mode down/);
+    node.run('recover', 'put_parameter() { false; }');
+    expect(look().stdout).toMatch(new RegExp(`^mode ${mode}`));
+    expect(look().stderr).toMatch(notes);
+  });
+
   it('leaves no configuration to start alone with after it has yielded', () => {
     const node = server();
     expect(node.run('recover', 'mode() { echo leader; }').status).toBe(65);
