@@ -304,6 +304,13 @@ describe('ZooKeeper', () => {
     expect(look().stderr).toMatch(notes);
   });
 
+  it('asks the former peers in a second recovery', () => {
+    const node = server();
+    node.run('recover', 'Start=9999; server_pid() { :; }');
+    const second = node.run('recover', 'mode() { [ "$1" != 10.0.0.3 ] || echo leader; }');
+    expect([second.status, node.sh('cat cluster')]).toEqual([65, 'old']);
+  });
+
   it('leaves no configuration to start alone with after it has yielded', () => {
     const node = server();
     expect(node.run('recover', 'mode() { echo leader; }').status).toBe(65);
