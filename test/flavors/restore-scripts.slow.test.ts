@@ -294,6 +294,12 @@ describe('ZooKeeper', () => {
 
   it.each([
     ['a successor', 'systemctl() { false; }', 'none', /data voter\n.*after an unfinished recovery$/],
+    [
+      'a successor that still boots',
+      'systemctl() { false; }; lack() { echo cannot read; }',
+      'down',
+      /cannot read$/,
+    ],
     ['the instance that ran it', '', 'down', /data voter\n.*server is down$/],
   ])('reports the server of %s after an unfinished recovery', (_, stubs, mode, notes) => {
     const node = server();
@@ -304,10 +310,14 @@ describe('ZooKeeper', () => {
     expect(look().stderr).toMatch(notes);
   });
 
-  it('asks the former peers in a second recovery', () => {
+  it.each([
+    ['a former peer', '10.0.0.3'],
+    ['a server that has joined since', '10.0.0.4'],
+  ])('yields to %s in a second recovery', (_, leader) => {
     const node = server();
     node.run('recover', 'Start=9999; server_pid() { :; }');
-    const second = node.run('recover', 'mode() { [ "$1" != 10.0.0.3 ] || echo leader; }');
+    node.sh('echo server.4=10.0.0.4:2888:3888:participant >>"$(echo holdfast/zookeeper/*ffffffff)"');
+    const second = node.run('recover', `mode() { [ "$1" != ${leader} ] || echo leader; }`);
     expect([second.status, node.sh('cat cluster')]).toEqual([65, 'old']);
   });
 

@@ -7,10 +7,10 @@ refuse_second
 if ! alone; then
   if serves 127.0.0.1; then say 'the ensemble is healthy: there is nothing to recover'; exit 0; fi
   epoch=$(cat "$data/version-2/acceptedEpoch") || exit 1
-  # After an unfinished recovery, only the former configuration lists the other servers.
-  file=$Home/zoo.cfg
-  [ ! -e "$Home/cluster.new" ] || file+=.old
-  peers=$(fields <"$(sed -n 's/^dynamicConfigFile=//p' "$file")" | cut -d ' ' -f 2 | grep -vxF "$address")
+  # After an unfinished recovery, the other servers are in the former configuration, unless they have joined this one since.
+  old=.old
+  [ -e "$Home/cluster.new" ] || old=''
+  peers=$(sed -n 's/^dynamicConfigFile=//p' "$Home"/zoo.cfg{,"$old"} | uniq | xargs cat | fields | cut -d ' ' -f 2 | grep -vxF "$address")
   note_wait
   stop_server
   start_alone "$epoch"
