@@ -103,7 +103,10 @@ describeOnMoto('a trial of an account', (step, server) => {
     const said: string[] = [];
     child.stdout.setEncoding('utf8').on('data', (some: string) => void said.push(some));
     const ended = new Promise<number | null>((resolve) => child.on('exit', resolve));
-    await eventually(1000, async () => expect(await account.instances('registry')).not.toEqual([]));
+    await Promise.race([
+      eventually(1000, async () => expect(await account.instances('registry')).not.toEqual([])),
+      ended.then(() => expect.fail(said.join(''))),
+    ]);
     child.kill('SIGTERM');
     expect(await ended).toBe(130);
     expect(said.join('')).toContain('stopping');

@@ -22,10 +22,11 @@ describeOnMoto("a trial of a company's account", (step, server) => {
   step('it asks for subnets if the default VPC is gone, and refuses those without a route', async () => {
     account = accountOn(server(), server().checkout('checkout'));
     await account.bootstrap();
-    for (const id of await words('ec2 describe-subnets', 'Subnets[].SubnetId'))
+    // moto makes the first subnet of an empty zone that zone's default, so the company's subnets come first.
+    ({ subnets } = await makeNetwork(account));
+    for (const id of await words('ec2 describe-subnets', 'Subnets[?DefaultForAz].SubnetId'))
       await aws(`ec2 delete-subnet --subnet-id ${id}`);
     expect((await tryAws()).all).toContain("has no default VPC: name the instances' subnets with --subnets");
-    ({ subnets } = await makeNetwork(account));
     expect((await tryAws('--subnets', subnets.join())).all).toContain('has no route to Systems Manager');
   });
 
@@ -49,7 +50,10 @@ describeOnMoto("a trial of a company's account", (step, server) => {
     );
 
     const ran = tryAws('--yes-this-costs-money', '--subnets', subnets.join());
-    await eventually(900, async () => expect(await account.instances('web')).not.toEqual([]));
+    await Promise.race([
+      eventually(900, async () => expect(await account.instances('web')).not.toEqual([])),
+      ran.then(({ all }) => expect.fail(all)),
+    ]);
     // moto does not check the key at a launch.
     expect(await account.aws('cloudformation', 'get-template', '--stack-name', 'HoldfastTry')).toContain(key);
     const groupsOfWeb = await words(
