@@ -13,6 +13,8 @@ interface Found {
   readonly grastate?: string;
   /** After a reboot: what a member has told that was added to the group since this one's launch. */
   readonly added?: string;
+  /** The body of `sql`, for a server that runs. */
+  readonly server?: string;
 }
 
 /** What the second of three members does, whose disk has cluster `c1` up to write 10. */
@@ -22,6 +24,7 @@ const back = ({
   othersAnswer = false,
   grastate = 'uuid: c1\nseqno: 10',
   added,
+  server = 'false',
 }: Found) => {
   const input = `${RETURN}
     Data=$(mktemp -d) || exit; trap 'rm -r "$Data"' EXIT
@@ -34,13 +37,18 @@ const back = ({
     put_parameter() { Known[$1]=$2; }
     galera_recovery() { echo --wsrep_start_position=c1:12,0-1-5; }
     others_answer() { ${othersAnswer}; }
-    for name in is_synced sql; do eval "$name() { false; }"; done
+    is_synced() { false; }
+    sql() { ${server}; }
     for name in is_down say install make_data belong; do eval "$name() { :; }"; done
-    for name in withdraw start found set_aside; do eval "$name() { echo $name; }"; done
+    for name in withdraw start found set_aside pkill; do eval "$name() { echo $name; }"; done
     ${added === undefined ? '' : 'is_back; '}is_back`;
   const { stdout, stderr } = spawnSync('bash', ['-s'], { input, encoding: 'utf8' });
   return `${stdout}${stderr}`.trim().replaceAll('\n', ' ');
 };
+
+const JOINING = 'Joining: receiving State Transfer';
+const inState = (state: string) => `printf 'wsrep_local_state_comment\\t%s\\n' '${state}'`;
+const CONNECTED = "printf 'wsrep_evs_state\\tOPERATIONAL\\n'";
 
 it.each<[string, Found, string]>([
   ['joins those who serve', { othersAnswer: true, told: ['c1 1', 'c1 1'] }, 'withdraw start'],
@@ -64,6 +72,10 @@ it.each<[string, Found, string]>([
   ['never begins with half a copy', { told: ['c1 1', 'c1 1'], grastate: 'uuid: 0000\nseqno: -1' }, ''],
   ['moves data aside that is from before a recovery', { cluster: 'c1-5', othersAnswer: true }, 'set_aside'],
   ['keeps such data in place while nobody serves', { cluster: 'c1-5' }, ''],
+  ['kills a server that has left the cluster during its transfer', { server: inState(JOINING) }, 'pkill'],
+  ['waits for a transfer that continues', { server: `${inState(JOINING)}; ${CONNECTED}` }, ''],
+  ['keeps a server that has left for another reason', { server: inState('Inconsistent') }, ''],
+  ['keeps a server whose status is cut off', { server: `${inState(JOINING)}; [ "$1" = 'SELECT 1' ]` }, ''],
 ])('a Galera member with data %s', (_, found, expected) => {
   expect(back(found)).toBe(expected);
 });
