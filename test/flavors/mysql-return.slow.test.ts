@@ -72,10 +72,27 @@ it.each<[string, Found, string]>([
   ['never begins with half a copy', { told: ['c1 1', 'c1 1'], grastate: 'uuid: 0000\nseqno: -1' }, ''],
   ['moves data aside that is from before a recovery', { cluster: 'c1-5', othersAnswer: true }, 'set_aside'],
   ['keeps such data in place while nobody serves', { cluster: 'c1-5' }, ''],
-  ['kills a server that has left the cluster during its transfer', { server: inState(JOINING) }, 'pkill'],
-  ['waits for a transfer that continues', { server: `${inState(JOINING)}; ${CONNECTED}` }, ''],
-  ['keeps a server that has left for another reason', { server: inState('Inconsistent') }, ''],
-  ['keeps a server whose status is cut off', { server: `${inState(JOINING)}; [ "$1" = 'SELECT 1' ]` }, ''],
+  [
+    'kills a server that has left the cluster during its transfer',
+    { othersAnswer: true, server: inState(JOINING) },
+    'pkill',
+  ],
+  ['keeps such a server while no other answers', { server: inState(JOINING) }, ''],
+  [
+    'waits for a transfer that continues',
+    { othersAnswer: true, server: `${inState(JOINING)}; ${CONNECTED}` },
+    '',
+  ],
+  [
+    'keeps a server that has left for another reason',
+    { othersAnswer: true, server: inState('Inconsistent') },
+    '',
+  ],
+  [
+    'keeps a server whose status is cut off',
+    { othersAnswer: true, server: `${inState(JOINING)}; [ "$1" = 'SELECT 1' ]` },
+    '',
+  ],
 ])('a Galera member with data %s', (_, found, expected) => {
   expect(back(found)).toBe(expected);
 });

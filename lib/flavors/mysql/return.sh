@@ -68,10 +68,12 @@ pause() {
 # restart_if_stranded: a joiner whose incremental transfer fails leaves the cluster, but keeps running (`recv_IST` in Galera's
 # replicator_str.cpp). That happens when members return together: a donor that has just caught up can end the transfer too early.
 # Only a closed connection has no `wsrep_evs_state` (`gcs_get_status` in gcs.cpp). Such a server hangs in its shutdown, so it is
-# killed, and restarts as after any crash.
+# killed, and restarts as after any crash. The last server that answers stays: without it, the others would `pause` servers that are
+# about to restore their primary component, and those can hang too.
 restart_if_stranded() {
   local values
   values=$(sql "SHOW GLOBAL STATUS LIKE 'wsrep_%state%'") && [[ $values == *Joining* && $values != *wsrep_evs_state* ]] || return 0
+  others_answer || return 0
   say 'restarts its server after a failed transfer'
   pkill -KILL -x mariadbd
 }
