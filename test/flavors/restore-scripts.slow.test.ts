@@ -311,12 +311,15 @@ describe('ZooKeeper', () => {
   });
 
   it.each([
-    ['a former peer', '10.0.0.3'],
+    ['the first former peer', '10.0.0.3'],
+    ['the last former peer', '10.0.0.2'],
     ['a server that has joined since', '10.0.0.4'],
   ])('yields to %s in a second recovery', (_, leader) => {
     const node = server();
+    node.sh('cd holdfast/zookeeper; sort -r -o zoo.cfg.dynamic zoo.cfg.dynamic');
     node.run('recover', 'Start=9999; server_pid() { :; }');
-    node.sh('echo server.4=10.0.0.4:2888:3888:participant >>"$(echo holdfast/zookeeper/*ffffffff)"');
+    // ZooKeeper writes no final newline.
+    node.sh('printf server.4=10.0.0.4:2888:3888:participant >>"$(echo holdfast/zookeeper/*ffffffff)"');
     const second = node.run('recover', `mode() { [ "$1" != ${leader} ] || echo leader; }`);
     expect([second.status, node.sh('cat cluster')]).toEqual([65, 'old']);
   });

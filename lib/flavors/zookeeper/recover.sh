@@ -8,9 +8,10 @@ if ! alone; then
   if serves 127.0.0.1; then say 'the ensemble is healthy: there is nothing to recover'; exit 0; fi
   epoch=$(cat "$data/version-2/acceptedEpoch") || exit 1
   # After an unfinished recovery, the other servers are in the former configuration, unless they have joined this one since.
+  # ZooKeeper writes these files without a final newline, which grep adds.
   old=.old
   [ -e "$Home/cluster.new" ] || old=''
-  peers=$(sed -n 's/^dynamicConfigFile=//p' "$Home"/zoo.cfg{,"$old"} | uniq | xargs cat | fields | cut -d ' ' -f 2 | grep -vxF "$address")
+  peers=$(sed -n 's/^dynamicConfigFile=//p' "$Home"/zoo.cfg{,"$old"} | uniq | xargs grep -h . | fields | cut -d ' ' -f 2 | grep -vxF "$address")
   note_wait
   stop_server
   start_alone "$epoch"
