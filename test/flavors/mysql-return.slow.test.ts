@@ -15,6 +15,9 @@ interface Found {
   readonly added?: string;
   /** The body of `sql`, for a server that runs. */
   readonly server?: string;
+  /** A member that does not answer, although the others do. */
+  readonly away?: string;
+  readonly tries?: number;
 }
 
 /** What the second of three members does, whose disk has cluster `c1` up to write 10. */
@@ -25,6 +28,8 @@ const back = ({
   grastate = 'uuid: c1\nseqno: 10',
   added,
   server = 'false',
+  away = '',
+  tries = added === undefined ? 1 : 2,
 }: Found) => {
   const input = `${RETURN}
     Data=$(mktemp -d) || exit; trap 'rm -r "$Data"' EXIT
@@ -37,11 +42,12 @@ const back = ({
     put_parameter() { Known[$1]=$2; }
     galera_recovery() { echo --wsrep_start_position=c1:12,0-1-5; }
     others_answer() { ${othersAnswer}; }
+    responds() { ${othersAnswer} && [ "$1" != '${away}' ]; }
     is_synced() { false; }
     sql() { ${server}; }
     for name in is_down say install make_data belong; do eval "$name() { :; }"; done
     for name in withdraw start found set_aside pkill; do eval "$name() { echo $name; }"; done
-    ${added === undefined ? '' : 'is_back; '}is_back`;
+    ${'is_back; '.repeat(tries)}`;
   const { stdout, stderr } = spawnSync('bash', ['-s'], { input, encoding: 'utf8' });
   return `${stdout}${stderr}`.trim().replaceAll('\n', ' ');
 };
@@ -78,6 +84,21 @@ it.each<[string, Found, string]>([
     'pkill',
   ],
   ['keeps such a server while no other answers', { server: inState(JOINING) }, ''],
+  [
+    'keeps such a server while the first member is away',
+    { othersAnswer: true, away: '10.0.0.1', server: inState(JOINING) },
+    '',
+  ],
+  [
+    'keeps such a server while the last member is away',
+    { othersAnswer: true, away: '10.0.0.3', server: inState(JOINING) },
+    '',
+  ],
+  [
+    'kills such a server at most twice',
+    { othersAnswer: true, server: inState(JOINING), tries: 4 },
+    'pkill pkill',
+  ],
   [
     'waits for a transfer that continues',
     { othersAnswer: true, server: `${inState(JOINING)}; ${CONNECTED}` },

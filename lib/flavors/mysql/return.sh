@@ -68,12 +68,15 @@ pause() {
 # restart_if_stranded: a joiner whose incremental transfer fails leaves the cluster, but keeps running (`recv_IST` in Galera's
 # replicator_str.cpp). That happens when members return together: a donor that has just caught up can end the transfer too early.
 # Only a closed connection has no `wsrep_evs_state` (`gcs_get_status` in gcs.cpp). Such a server hangs in its shutdown, so it is
-# killed, and restarts as after any crash. The last server that answers stays: without it, the others would `pause` servers that are
-# about to restore their primary component, and those can hang too.
+# killed, and restarts as after any crash. It stays unless all other members answer: with one away, a donor that crashes or reboots
+# during the restart cannot restore its primary component. Each transfer has that risk, so a repair takes over after two restarts.
 restart_if_stranded() {
-  local values
+  local values peer
   values=$(sql "SHOW GLOBAL STATUS LIKE 'wsrep_%state%'") && [[ $values == *Joining* && $values != *wsrep_evs_state* ]] || return 0
-  others_answer || return 0
+  for peer in ${Peers//,/ }; do
+    [ "$peer" = "$Address" ] || responds "$peer" || return 0
+  done
+  ((++Restarts <= 2)) || return 0
   say 'restarts its server after a failed transfer'
   pkill -KILL -x mariadbd
 }
