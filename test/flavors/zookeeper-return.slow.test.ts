@@ -63,6 +63,8 @@ const bootWith = ({
      Serving='${serving}'`,
     'mkdir -p "$DataDir/member" "$DataDir/version-2"; echo old >"$DataDir/version-2/log.1"; cd "$DataDir/member" || exit',
     `printf 'server.%s=10.0.0.%s:2888:3888:participant;0.0.0.0:2181\\n' 1 1 2 2 3 3 >zoo.cfg.dynamic.5`,
+    // ZooKeeper writes no final newline.
+    'truncate -s -1 zoo.cfg.dynamic.5',
     `sed -i 2s/participant/${role}/ zoo.cfg.dynamic.5`,
     isOnlyServer ? "sed -i '1d; 3d' zoo.cfg.dynamic.5" : '',
     'echo "dynamicConfigFile=$Home/zoo.cfg.dynamic.5" >zoo.cfg; echo 2 >myid; echo i-old >instance',
