@@ -4,13 +4,36 @@ import type { Stack } from 'aws-cdk-lib';
 export const LARGEST_TEMPLATE_BYTES = 1_000_000;
 
 /**
- * The size of the file that the CDK will write for a stack, without the few hundred bytes that check the bootstrap's version. The CDK
- * only warns about a file that is too large. It has no public way to tell before it writes,
- * so this is `undefined` with a version whose `Stack` no longer has the internal method.
+ * The CDK warns above 80% of the limit, which fails `--strict` (`Stack._synthesizeTemplate`). It adds a few hundred bytes after the
+ * validation, to check the bootstrap's version.
  */
-export function templateBytes(stack: Stack): number | undefined {
-  const render: unknown = Reflect.get(stack, '_toCloudFormation');
-  if (typeof render !== 'function') return undefined;
-  const indent = Reflect.get(stack, '_suppressTemplateIndentation') ? undefined : 1;
-  return Buffer.byteLength(JSON.stringify(render.call(stack), undefined, indent));
+const LARGEST_INDENTED_BYTES = 0.8 * LARGEST_TEMPLATE_BYTES - 5_000;
+
+/** The stack's copy of its prop `suppressTemplateIndentation`. A construct has no public way to set it. */
+const WITHOUT_INDENTATION = '_suppressTemplateIndentation';
+
+/**
+ * Makes the CDK write a large template without indentation, which is a quarter of its size. A control plane grows with each release,
+ * and a stack that was nearly full must still update.
+ * @returns the size of the file without the check of the bootstrap's version, or `undefined` if it is unknown.
+ */
+export function fitTemplate(stack: Stack): number | undefined {
+  const template = render(stack);
+  if (template === undefined) return undefined;
+  const bytes = () =>
+    Buffer.byteLength(JSON.stringify(template, undefined, Reflect.get(stack, WITHOUT_INDENTATION) ? 0 : 1));
+  if (Reflect.has(stack, WITHOUT_INDENTATION) && bytes() > LARGEST_INDENTED_BYTES)
+    Reflect.set(stack, WITHOUT_INDENTATION, true);
+  return bytes();
+}
+
+/** The CDK has no public way to render a template before it writes it, so a later version may lack this method. */
+function render(stack: Stack): unknown {
+  const method: unknown = Reflect.get(stack, '_toCloudFormation');
+  try {
+    return typeof method === 'function' ? method.call(stack) : undefined;
+  } catch {
+    // The CDK throws the same error when it writes the template, unless a construct's validation has a clearer one.
+    return undefined;
+  }
 }

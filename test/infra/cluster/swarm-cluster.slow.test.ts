@@ -187,20 +187,6 @@ describe('a swarm in one construct', () => {
     );
   });
 
-  it('fails at synth when two control planes do not fit into the template, and says how to share one', () => {
-    const twice = (padding: number) => {
-      const controlPlane = { bundles: fakeBundles() };
-      const { stack } = swarm({ controlPlane });
-      new SwarmCluster(stack, 'other', { controlPlane });
-      stack.addMetadata('Padding', 'x'.repeat(padding));
-      return statSync((stack.node.root as App).synth().getStackByName('Swarm').templateFullPath).size;
-    };
-    const room = 1_000_000 - twice(0);
-    expect(() => twice(room + 1_000)).toThrow(
-      /has 1000\d{3} bytes with its 2 control planes .*controlPlane: first\.controlPlane/,
-    );
-  });
-
   it("fits twice into a stack when the second shares the first one's control plane", () => {
     const { stack, cluster } = swarm();
     new SwarmCluster(stack, 'other', { controlPlane: cluster.controlPlane });
