@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { packedUserData } from '../core/spec/user-data.js';
+import { reservedUserDataBytes } from '../core/spec/user-data.js';
 import { userDataIssue } from './ec2/ec2-instance.js';
 
 const KEPT = 2_000;
@@ -11,7 +11,7 @@ const sizes = new Map<string, number>();
 /** Why a boot script is too long for EC2, even packed; `undefined` when it fits. */
 const scriptSizeIssue = (script: string): string | undefined => {
   const key = hash('sha256', script);
-  const size = sizes.get(key) ?? packedUserData(script).length;
+  const size = sizes.get(key) ?? reservedUserDataBytes(script);
   if (sizes.size >= KEPT) sizes.clear();
   sizes.set(key, size);
   return userDataIssue(size);

@@ -283,7 +283,7 @@ const TABLE: readonly (readonly [string, Json, string])[] = [
   [
     'a boot script of 16,385 bytes',
     withFlavor({ Init: ['é'.repeat(8192), ''] }),
-    'Flavor.Properties: user data must be at most 16384 bytes, not 16385; fetch the rest from elsewhere at boot',
+    'Flavor.Properties: user data must be at most 16384 bytes, not 16385; remove 1, or fetch the rest from elsewhere at boot',
   ],
   [
     'more tags than EC2 takes, ours included',

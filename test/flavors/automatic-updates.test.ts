@@ -58,13 +58,11 @@ describe('a boot script', () => {
     expect(PACKAGES.filter((name) => name.match(`^${pattern}`)).join(' ')).toBe(packages);
   });
 
-  it('leaves the exemption out only if it would not fit into user data', () => {
+  it('keeps the exemption in a script of any length', () => {
     const noise = createHash('shake256', { outputLength: 18_000 }).update('').digest('base64');
     const packed = (length: number) => packedUserData(bootScript('cluster', {}, noise.slice(0, length)));
     const sizes = Array.from({ length: 100 }, (_, at) => packed(20_000 + at * 20));
-    const fitting = sizes
-      .filter(({ length }) => length <= 16_384)
-      .map((it) => gunzipSync(it).includes('needrestart'));
-    expect([fitting[0], fitting.at(-1), fitting.length < sizes.length]).toEqual([true, false, true]);
+    expect(new Set(sizes.map(({ length }) => length <= 16_384))).toEqual(new Set([true, false]));
+    expect(sizes.filter((it) => !gunzipSync(it).includes('needrestart'))).toEqual([]);
   });
 });

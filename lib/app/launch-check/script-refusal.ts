@@ -14,7 +14,7 @@ const PET_BYTES = 512;
 /** Packing a script costs more than a plan. A revision's script changes its size only when its pets get volumes. */
 const measured = new WeakMap<Revision['spec'], { readonly volumes: number; readonly bytes: number }>();
 
-/** Why EC2 would refuse a revision's boot script. An earlier release, whose flavors had shorter scripts, may have accepted it. */
+/** Why EC2 would refuse a revision's boot script. A flavor's part of it may have grown since the commit. */
 export const scriptRefusal = (
   runtime: Runtime,
   revision: Revision,

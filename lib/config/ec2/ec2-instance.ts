@@ -300,7 +300,7 @@ export const tagMistakes = (tags: Json | undefined): readonly Mistake[] => {
 /** The error for user data that is too large, if any. `bytes` is the size before base64. */
 export const userDataIssue = (bytes: number): string | undefined =>
   bytes > MAX_USER_DATA_BYTES
-    ? `user data must be at most ${MAX_USER_DATA_BYTES} bytes, not ${bytes}; fetch the rest from elsewhere at boot`
+    ? `user data must be at most ${MAX_USER_DATA_BYTES} bytes, not ${bytes}; remove ${bytes - MAX_USER_DATA_BYTES}, or fetch the rest from elsewhere at boot`
     : undefined;
 
 /** Whether user data is a base64-encoded script or cloud-init document. */

@@ -151,7 +151,7 @@ describe('revisionOf', () => {
 it('userDataIssue allows 16,384 bytes and no more', () => {
   expect(userDataIssue(16_384)).toBeUndefined();
   expect(userDataIssue(16_385)).toBe(
-    'user data must be at most 16384 bytes, not 16385; fetch the rest from elsewhere at boot',
+    'user data must be at most 16384 bytes, not 16385; remove 1, or fetch the rest from elsewhere at boot',
   );
 });
 
