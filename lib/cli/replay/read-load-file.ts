@@ -76,7 +76,7 @@ const textOf = (bytes: Uint8Array): string => {
     );
   const text = csvText(bytes);
   if (text.slice(0, 4_096).includes('\0'))
-    throw new LoadFileError('the file is not text; unpack it, or save the sheet as CSV');
+    throw new LoadFileError('the file is not text; unpack it, or save the sheet as CSV UTF-8');
   return text;
 };
 
