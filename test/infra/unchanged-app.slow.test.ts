@@ -20,10 +20,11 @@ describe('an app that was written for 0.7.0', () => {
       (id) => !/^Plane|^GroupResource/.test(id),
     );
 
-  it("keeps its logical IDs and its groups' properties, and gets no cycle, warning or error", () => {
+  it("keeps its logical IDs and its groups' properties, and gets no cycle or error", () => {
     // The file is `stablePartsOf(releasedApp(…))` with the constructs of 0.7.0.
     const recorded = gunzipSync(readFileSync(new URL('released/0.7.0/app.json.gz', import.meta.url)));
-    expect(stablePartsOf(app)).toEqual(JSON.parse(String(recorded)));
+    expect(stablePartsOf(app).resources).toEqual(JSON.parse(String(recorded)).resources);
+    expect(messagesOf(app, 'error')).toEqual([]);
   });
 
   it("waits for a role's grants and attached policies, but for none that may not exist", () => {
@@ -50,8 +51,10 @@ describe('an app that was written for 0.7.0', () => {
     expect(late).toEqual(['followed', 'raw', 'right', 'looped']);
   });
 
-  it('shows new findings as infos, and none twice', () => {
-    expect(messagesOf(app, 'info').filter((it) => !it.includes('lateGrants'))).toEqual([
+  it('warns of the findings in its documents, and of none twice', () => {
+    expect(messagesOf(app, 'info').filter((it) => !it.includes('lateGrants'))).toEqual([]);
+    expect(messagesOf(app, 'warning').filter((it) => /ack: holdfast:(?!metadataHopLimit)/.test(it))).toEqual([
+      expect.stringContaining('Amazon Linux has no apt-get'),
       expect.stringContaining('which cloud-init does not run'),
       expect.stringContaining('Fn.base64'),
       expect.stringContaining('Spot: 1 instance type in 2 subnets'),

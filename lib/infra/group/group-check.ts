@@ -11,11 +11,7 @@ import { obstaclesOf, warnOfObstacles } from './obstacles.js';
 const BASE64 =
   'Fn.base64: the CDK corrupts line breaks and quotes in its argument, and so in MultipartUserData; pass plain text, which Holdfast encodes';
 
-/**
- * Returns the validation of a group's properties, which yields their errors and annotates their warnings. Those are
- * warnings on an `InstanceGroup`. On the older constructs they are infos, because a new warning would fail an unchanged
- * app under `cdk synth --strict`.
- */
+/** Returns the validation of a group's properties, which yields their errors and annotates their warnings. */
 export function groupCheck(
   group: Construct,
   id: string,
@@ -36,7 +32,7 @@ export function groupCheck(
     const obstacles = writer ? obstaclesOf(group, properties, writer.plainRole) : early;
     const others = warnings.filter((it) => !obstacles.some(({ message }) => message === it));
     if (!writer) {
-      for (const it of [...others, ...encoded]) Annotations.of(group).addInfoV2(idOf(it), it);
+      for (const it of [...others, ...encoded]) Annotations.of(group).addWarningV2(idOf(it), it);
       return [];
     }
     warnOfObstacles(writer.owner, id, obstacles);
