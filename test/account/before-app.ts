@@ -7,9 +7,10 @@ import { CfnFunction } from 'aws-cdk-lib/aws-lambda';
 import { Asset } from 'aws-cdk-lib/aws-s3-assets';
 import { CfnInclude } from 'aws-cdk-lib/cloudformation-include';
 import { releasedStack } from '../moto/support/released-stack.js';
+import { LATEST_RELEASE } from '../released/releases.js';
 
 const app = new App();
-const templateFile = await releasedStack('0.1.0', String(app.node.getContext('released')));
+const templateFile = await releasedStack(LATEST_RELEASE, String(app.node.getContext('released')));
 const plane = new Stack(app, 'Plane', { stackName: String(app.node.getContext('stackName')) });
 const template = new CfnInclude(plane, 'Released', { templateFile });
 const { Resources }: { readonly Resources: object } = JSON.parse(readFileSync(templateFile, 'utf8'));

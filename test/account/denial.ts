@@ -3,7 +3,7 @@ import { STACK } from './names.js';
 import type { Recorder } from './trail.js';
 
 /**
- * Errors arrive as text from the SDK, the CLI and CloudFormation alike. Earlier releases need more memory than some accounts allow.
+ * Errors arrive as text from the SDK, the CLI and CloudFormation alike.
  * The refusal of load balancers is known by its message, because EC2 uses its code, `OperationNotPermitted`, for real faults too.
  */
 export const isDenial = (text: string): boolean =>

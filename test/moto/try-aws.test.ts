@@ -6,7 +6,6 @@ import { FILE_BELIEFS } from '../account/pet.js';
 import { type Account, accountOn, eventually } from './support/account.js';
 import { describeOnMoto } from './support/describe-on-moto.js';
 import { type Ran, run } from './support/programs.js';
-import { deniedBesideWayBack, type Period } from './support/way-back.js';
 
 /** What is read of a run's report. */
 interface Report {
@@ -36,7 +35,6 @@ const OF_MODELS = [
 
 describeOnMoto('a trial of an account', (step, server) => {
   let account: Account;
-  let wayBack: Period;
   const words = (...options: readonly string[]) => [
     '--import',
     'tsx',
@@ -80,7 +78,6 @@ describeOnMoto('a trial of an account', (step, server) => {
       readFileSync(join(account.checkout, 'report.json'), 'utf8'),
     );
     expect(trail).toMatchObject({ failures: [], skipped: [] });
-    wayBack = trail.steps['way back'];
     expect(findings.filter(({ name, verdict }) => verdict === 'not seen' && !OF_ALARMS.has(name))).toEqual(
       [],
     );
@@ -165,7 +162,7 @@ describeOnMoto('a trial of an account', (step, server) => {
   });
 
   step('AWS would have denied none of the calls', async () => {
-    expect(await deniedBesideWayBack(server(), wayBack)).toEqual([]);
+    expect(await server().denials()).toEqual([]);
     expect(await server().seen('mistakes')).toEqual([]);
   });
 });

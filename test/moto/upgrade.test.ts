@@ -1,18 +1,17 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { LATEST_RELEASE } from '../released/releases.js';
 import { type Account, accountOn, eventually } from './support/account.js';
 import { describeOnMoto } from './support/describe-on-moto.js';
 import { apiDocument, type Network } from './support/documents.js';
 import { makeNetwork } from './support/network.js';
 import { releasedStack } from './support/released-stack.js';
-import { deniedBesideWayBack, type Period } from './support/way-back.js';
 import { deployAsDocumented } from './support/without-cdk.js';
 
 describeOnMoto('an upgrade from the previous release, and a downgrade', (step, server) => {
   let account: Account;
   let network: Network;
   let before: string;
-  let wayBack: Period;
 
   const deploy = (template: string) => deployAsDocumented(account, template, 'Holdfast');
   const members = () => account.members('Holdfast', 'api');
@@ -48,7 +47,7 @@ describeOnMoto('an upgrade from the previous release, and a downgrade', (step, s
   step('the previous release manages a group', async () => {
     account = accountOn(server(), server().checkout('checkout'));
     await account.aws('s3', 'mb', 's3://code-of-ours');
-    before = await releasedStack('0.1.0', join(server().folder, 'released'));
+    before = await releasedStack(LATEST_RELEASE, join(server().folder, 'released'));
     await deploy(before);
     network = await makeNetwork(account);
     expect(await upload('hello')).toContain('committed');
@@ -69,9 +68,7 @@ describeOnMoto('an upgrade from the previous release, and a downgrade', (step, s
     'after a downgrade, the previous release repairs and rolls the group that this one stored',
     async () => {
       const kept = await members();
-      const from = Date.now();
       await deploy(before);
-      wayBack = { from, to: Date.now() };
       await healthy();
       expect(await members()).toEqual(kept);
       await repairs();
@@ -80,15 +77,8 @@ describeOnMoto('an upgrade from the previous release, and a downgrade', (step, s
   );
 
   step('AWS would have denied none of the calls', async () => {
-    expect(await deniedBesideWayBack(server(), wayBack)).toEqual([]);
+    expect(await server().denials()).toEqual([]);
     expect(await server().seen('mistakes')).toEqual([]);
-    // No agent takes four documents of the release before. The sweep's denial has been checked above.
-    const known =
-      /^AGENT would run no command of \w+Tidy|Sweep\S* is not authorized to perform: dynamodb:PutItem /;
-    expect(
-      server()
-        .complaints()
-        .filter((it) => !known.test(it)),
-    ).toEqual([]);
+    expect(server().complaints()).toEqual([]);
   });
 });
