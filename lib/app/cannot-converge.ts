@@ -33,11 +33,11 @@ export const whyCannotConverge = (group: GroupView, acceptsRollback = false): Ca
 export const consentHint = ({ ID, Rollout, State, Declared }: GroupView): string => {
   if (Rollout === undefined || Declared < 2) return '';
   const command = `holdfast ${withoutCanary(ID)}`;
-  const problems = State?.Problems ?? [];
+  const problems = State.Problems;
   const isOffered = problems.some(({ Next }) => Next.some(({ Command }) => Command === command));
   const wasDown =
     problems.some(({ Name }) => Name === 'quorum lost' || Name === 'cluster down') &&
-    Date.parse(State?.Since ?? '') < Date.parse(Rollout.StartedAt) &&
+    Date.parse(State.Since ?? '') < Date.parse(Rollout.StartedAt) &&
     (Rollout.FailedRevision !== undefined || !Rollout.IsRollback);
   return isOffered || wasDown
     ? `. The cluster is down. If this update is its fix, run "${command}"; if a rollback has withdrawn the update, deploy it again and run that meanwhile`
@@ -59,7 +59,7 @@ export const whyUnproved = ({
     return undefined;
   return {
     message: `each member of group "${ID}" was adopted and has never passed the HealthCheck (${healthy[0]?.Reason}); make them pass it, or replace them`,
-    isFinal: State?.Problems.some(({ Name }) => Name === 'check never passed') === true,
+    isFinal: State.Problems.some(({ Name }) => Name === 'check never passed'),
   };
 };
 

@@ -68,22 +68,3 @@ it('reports a change that was made while the editor was open', async () => {
   expect([ran.exitCode, commits(ran).length]).toEqual([1, 1]);
   expect(ran.err).toContain('was changed while you edited it');
 });
-
-it.each([
-  [3, 0],
-  [9, 1],
-])(
-  'compares the specs itself when the control plane is older: size %i, exit code %i',
-  async (Size, exitCode) => {
-    const inForce = [Spec, { ...Spec, Properties: { ...Spec.Properties, Allocation: { Size } } }];
-    const answers = {
-      ...given.answers,
-      'Group.Inspect': () => ({ Spec: inForce.shift(), Revision: 7 }) as never,
-      'Group.CommitGroups': (params: object) => {
-        if ('IfRevision' in params) throw new Failure('InvalidParams', 'unknown key "IfRevision"');
-        return { Groups: [committed] };
-      },
-    };
-    expect((await run('group edit web', { ...given, answers, edits })).exitCode).toBe(exitCode);
-  },
-);

@@ -19,7 +19,7 @@ describe('holdfast instance', () => {
     const ran = await run('instance describe --tag infrakit.group=web --tag a=b=c', {
       answers: { 'Instance.DescribeInstances': () => ({ Instances }) },
     });
-    expect(ran.sent[0]?.params).toEqual({ Tags: { 'infrakit.group': 'web', a: 'b=c' } });
+    expect(ran.sent[0]?.params).toEqual({ Tags: { 'infrakit.group': 'web', a: 'b=c' }, Limit: 10_000 });
     expect(ran.out).toBe(
       [
         'INSTANCE  STATE    ABOUT',
@@ -42,7 +42,7 @@ describe('holdfast instance', () => {
     expect(documentOf(ran)).toEqual({
       instances: [{ id: 'i-1', state: 'running', tags: { Name: 'x' }, properties: { ImageId: 'ami-1' } }],
     });
-    expect(ran.sent[0]?.params).toEqual({ Properties: true });
+    expect(ran.sent[0]?.params).toEqual({ Properties: true, Limit: 10_000 });
   });
 
   it.each(['novalue', '=x'])('refuses "%s" as a tag', async (tag) => {

@@ -11,7 +11,7 @@ const blocked = (ID: string): GroupLine =>
     State: {
       Name: 'diverged',
       Condition: 'blocked',
-      Problems: [{ Name: 'diverged', Cause: `the cause of ${ID}`, Next: [] }],
+      Problems: [{ Name: 'diverged', Cause: `the cause of ${ID}`, Next: [], Steps: [] }],
     },
   });
 

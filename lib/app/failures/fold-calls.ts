@@ -1,7 +1,6 @@
 /** A failing call and the problems that it causes in groups are one incident, so `status` shows them as one entry. */
 
 import type { AttentionItem } from '../views/attention.js';
-import { stepsOf } from '../views/problem-views.js';
 
 type Items = readonly [AttentionItem, ...AttentionItem[]];
 
@@ -35,7 +34,7 @@ export const withCalls = (root: AttentionItem, items: Items): AttentionItem => {
   return {
     ...root,
     Cause: [root, ...calls].map(({ Cause }) => Cause).join('; '),
-    Steps: (root.Diagnosis?.Kind === 'unknown' ? calls : [...denials, root]).flatMap(stepsOf),
+    Steps: (root.Diagnosis?.Kind === 'unknown' ? calls : [...denials, root]).flatMap(({ Steps }) => Steps),
     ...(root.Diagnosis && { Diagnosis: { ...root.Diagnosis, Since } }),
   };
 };

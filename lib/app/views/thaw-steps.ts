@@ -10,9 +10,9 @@ export const riskyThawSteps = (
   groups: readonly GroupLine[],
   id?: string,
 ): Pick<ProblemView, 'Steps' | 'Next'> | undefined => {
-  const keeping = groups.filter(({ State }) => State?.KeptByFreeze !== undefined);
+  const keeping = groups.filter(({ State }) => State.KeptByFreeze !== undefined);
   if (keeping[0] === undefined) return undefined;
-  const members = keeping.map(({ ID, State }) => `${State?.KeptByFreeze} in ${ID}`);
+  const members = keeping.map(({ ID, State }) => `${State.KeptByFreeze} in ${ID}`);
   const Steps = [
     inspect(`group describe ${keeping[0].ID}`, 'shows its instances and what it waits for'),
     thaw(id, firstOf(members, MOST_NAMED)),

@@ -1,5 +1,5 @@
 import type { Result, RevisionView } from '../../app/api-types.js';
-import { stepsOf, stepView } from '../../app/views/problem-views.js';
+import { stepView } from '../../app/views/problem-views.js';
 import { bootOutput } from '../../core/state/advice/step.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import { camelDocument } from '../camel.js';
@@ -57,8 +57,7 @@ async function failureTexts(
   return [...failures.values()].map(({ Revision, Cause, Instance }) => {
     const output = [bootOutput({ instance: Instance }) ?? []].flat().map(stepView);
     const steps =
-      (Revision === open?.Revision && problem && stepsOf(problem)) ||
-      addressSteps(context, splitId(ID).label, output);
+      (Revision === open?.Revision && problem?.Steps) || addressSteps(context, splitId(ID).label, output);
     const title = context.paint('bad', `Revision ${Revision} failed:`);
     return [
       title,

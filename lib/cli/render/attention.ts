@@ -1,6 +1,5 @@
 import type { StateView } from '../../app/views/api-views.js';
 import type { AttentionEntry } from '../../app/views/fold-attention.js';
-import { stepsOf } from '../../app/views/problem-views.js';
 import { firstOf } from '../../core/text/first-of.js';
 import { operatorText } from '../../core/text/operator-text.js';
 import type { Context } from '../command.js';
@@ -52,7 +51,7 @@ export function entryText(
       `${subject}: ${Name}${level}${timePhrase('since', Diagnosis?.Since)}${timePhrase('until', Until)}`,
     ),
     ...lines.map((line) => hanging('  ', line, width)),
-    ...stepLines(stepsOf(entry), width),
+    ...stepLines(entry.Steps, width),
   ].join('\n');
 }
 

@@ -6,6 +6,7 @@ const scaled = (minute: number, before: number, size: number) => ({
   event: 'group.scaled' as const,
   time: NOON + minute * MINUTE,
   reason: scaledText(before, { size, because: '410 messages in jobs, 100 an instance' }),
+  facts: { sizes: { from: before, to: size } },
 });
 
 it('derives the sizes from scaling events, including the size before the first one', () => {
