@@ -14,7 +14,7 @@ interface Report {
     readonly expected: unknown;
     readonly verdict: string;
   }[];
-  readonly trail: { readonly failures: readonly object[]; readonly steps: { readonly 'way back': Period } };
+  readonly trail: { readonly failures: readonly object[] };
 }
 
 /** Beside times: functions that time out on a busy machine raise alarms, and agents are late there. */
