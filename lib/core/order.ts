@@ -181,6 +181,8 @@ export interface DestroyOrder {
   readonly blocked?: string;
   /** The refusal is for stop protection. */
   readonly stopProtected?: true | undefined;
+  /** The refusal is of the call that clears `DeleteOnTermination` of the volume on this device. */
+  readonly deletesDevice?: string | undefined;
   /** When an instance plugin accepted the call. */
   readonly accepted?: { readonly first: Instant; readonly last: Instant };
 }

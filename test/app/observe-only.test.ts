@@ -10,6 +10,7 @@ it.each([
   ['targetGroups', 'deregister'],
   ['volumes', 'create'],
   ['volumes', 'attach'],
+  ['volumes', 'preserve'],
   ['volumes', 'change'],
 ])('observeOnly refuses %s.%s without calling it', async (port, method) => {
   const called = vi.fn();

@@ -1,5 +1,6 @@
 import { reportPolicyUsage } from '../support/policy-usage.js';
 import { blankVolumes } from './stories/blank-volumes.js';
+import { flaggedVolumes } from './stories/flagged-volumes.js';
 import { newVolumes } from './stories/new-volumes.js';
 import { volumeCopies } from './stories/volume-copies.js';
 import { volumeReleases } from './stories/volume-releases.js';
@@ -13,3 +14,4 @@ volumeReleases();
 newVolumes();
 volumeCopies();
 blankVolumes();
+flaggedVolumes();

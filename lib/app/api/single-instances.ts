@@ -15,6 +15,7 @@ import type { Pins } from '../../core/spec/group-spec.js';
 import { poolsToValidate } from '../../core/spec/instance-types.js';
 import { inFigures } from '../../core/text/in-figures.js';
 import { jsonBytes } from '../../core/text/shorten.js';
+import { atRiskText, mappingsAtRisk, preserveArguments } from '../../core/volumes/delete-on-termination.js';
 import type { Params, Result } from '../api-types.js';
 import { askEc2 } from '../commit/check/check-launches.js';
 import { profileRefusal, requireOwnSnapshots } from '../require-team.js';
@@ -176,12 +177,23 @@ export const destroyNow = async (
         `"${instance.id}" carries the tag of watched group "${group.id}": use group destroy-instance`,
       );
     }
+    await requireVolumesStay(runtime, instance);
   }
   const outcomes = await runtime.instances.terminate(described.map((instance) => instance.id));
   const blocked = outcomes.find((outcome) => outcome.kind === 'blocked' || outcome.kind === 'later');
   if (blocked !== undefined && 'reason' in blocked)
     throw new RefusedError(`"${blocked.id}": ${blocked.reason}`);
   return { Destroyed: outcomes.filter((outcome) => outcome.kind === 'ending').map((outcome) => outcome.id) };
+};
+
+/** No pass clears `DeleteOnTermination` in a group that is not watched. */
+const requireVolumesStay = async ({ volumes }: Runtime, instance: InstanceDescription): Promise<void> => {
+  if (instance.deletedOnTermination === undefined) return;
+  const [mapping] = mappingsAtRisk(instance, await volumes.kept(groupId(instance.tags[GROUP_TAG] ?? '')));
+  if (mapping !== undefined)
+    throw new RefusedError(
+      `${atRiskText(instance.id, mapping)}; first run: aws ec2 ${preserveArguments(instance.id, mapping.device)}`,
+    );
 };
 
 export const describeInstances = async (

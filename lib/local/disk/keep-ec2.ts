@@ -45,6 +45,7 @@ export function keptOthers({ others }: LocalEc2, keeper: Keeper): SomebodyElse {
     untag: kept(others.untag),
     launchForeign: kept(others.launchForeign),
     deleteVolume: kept(others.deleteVolume),
+    deleteOnTermination: kept(others.deleteOnTermination),
     detachVolume: kept(others.detachVolume),
     writeVolume: kept(others.writeVolume),
     snapshotVolume: kept(others.snapshotVolume),

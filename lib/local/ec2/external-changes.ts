@@ -5,6 +5,7 @@ import { type InstanceItem, type InstanceVersion, type Tags, truth } from './ins
 import { INSTANCE_TYPES } from './instance-types.js';
 import { launch } from './launch.js';
 import { metadataOptionsOf } from './metadata-options.js';
+import { setDeleteOnTermination } from './volumes/delete-on-termination.js';
 import { takeSnapshot } from './volumes/snapshots.js';
 import { volumeTruth } from './volumes/volume-item.js';
 
@@ -56,6 +57,8 @@ export interface SomebodyElse {
   }): string;
   /** Detaches a volume from its instance, and deletes it. */
   deleteVolume(id: string): void;
+  /** Sets `DeleteOnTermination` of an attached volume. */
+  deleteOnTermination(id: string): void;
   /** Forces a detachment, even of a mounted volume. */
   detachVolume(id: string): void;
   /** Overwrites a volume's content. */
@@ -92,6 +95,7 @@ export function somebodyElse(context: Ec2Context): SomebodyElse {
       context.volumes.release(volume(id));
       context.volumes.change(volume(id), { state: 'deleted' });
     },
+    deleteOnTermination: (id) => setDeleteOnTermination(context, id, { isDeleted: true }),
     detachVolume: (id) => context.volumes.release(volume(id)),
     writeVolume: (id, holds) => void Object.assign(volume(id), { holds }),
     snapshotVolume: (id) => takeSnapshot(context, id, volumeTruth(volume(id)).tags).id,

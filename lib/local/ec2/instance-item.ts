@@ -79,7 +79,10 @@ export interface InstanceVersion {
     readonly device: string;
     readonly status: 'attaching' | 'attached';
     readonly at: Instant;
+    readonly deleteOnTermination?: boolean | undefined;
   }[];
+  /** The devices of the launch's disks that have `DeleteOnTermination: false`. */
+  readonly keptDevices?: readonly string[];
 }
 
 /** One instance with its recent past. */

@@ -10,6 +10,8 @@ export type NewInstance = Omit<
   /** The existing interface to launch on. Without it, one is created. */
   readonly onInterface?: InterfacePlace;
   readonly devices: readonly string[];
+  /** Those of the devices whose disks outlive the instance. */
+  readonly keptDevices?: readonly string[];
   readonly tags: Tags;
   readonly volumeTags: Tags;
   readonly interfaceTags: Tags;
@@ -23,7 +25,7 @@ export type NewInstance = Omit<
 export function launch(context: Ec2Context, wanted: NewInstance): InstanceItem {
   const { clock, faults, timing, state, books, lifecycle, newId } = context;
   const { devices, tags, volumeTags, interfaceTags, protected: isProtected, foreign, ...rest } = wanted;
-  const { onInterface, death: certainDeath, ...asked } = rest;
+  const { onInterface, keptDevices = [], death: certainDeath, ...asked } = rest;
   const now = clock.now();
   const facts: LaunchFacts = {
     ...asked,
@@ -46,6 +48,7 @@ export function launch(context: Ec2Context, wanted: NewInstance): InstanceItem {
     protected: isProtected,
     stateReason: { code: 'pending', message: 'pending' },
     transition: '',
+    ...(keptDevices.length > 0 && { keptDevices }),
   });
   books.open({
     id: facts.id,

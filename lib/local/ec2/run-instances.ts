@@ -191,6 +191,10 @@ function start(
     privateIp,
     ...(plan.onInterface === undefined ? {} : { onInterface: plan.onInterface }),
     devices: [image.rootDevice, ...imageDevices, ...extraDevices],
+    // A launch through the API deletes a disk by default (EC2 User Guide, "Preserve data when an instance is terminated").
+    keptDevices: (input.BlockDeviceMappings ?? []).flatMap(({ DeviceName = '', Ebs }) =>
+      Ebs?.DeleteOnTermination === false ? DeviceName : [],
+    ),
     ...(input.KeyName === undefined ? {} : { keyName: input.KeyName }),
     securityGroups: plan.securityGroups,
     ...(instanceProfile === undefined ? {} : { instanceProfile }),

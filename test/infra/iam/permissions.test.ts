@@ -233,6 +233,14 @@ describe('volumes that outlive instances', () => {
     expect(call('reconcile', 'EC2', 'ModifyVolume', { VolumeId: 'vol-stranger' })).not.toBe('allow');
   });
 
+  it('lose DeleteOnTermination only on our instances', () => {
+    const BlockDeviceMappings = [{ DeviceName: '/dev/sdp', Ebs: { VolumeId: 'vol-ours' } }];
+    const modify = (InstanceId: string) =>
+      call('reconcile', 'EC2', 'ModifyInstanceAttribute', { InstanceId, BlockDeviceMappings });
+    expect(modify('i-ours')).toBe('allow');
+    expect(modify('i-stranger')).not.toBe('allow');
+  });
+
   it('cannot be detached or deleted: no policy has these actions', () => {
     const template = JSON.stringify(stack.template);
     expect(template).toContain('ec2:AttachVolume');

@@ -86,6 +86,8 @@ def of_ec2(action, p, region, path):
     elif action in ("TerminateInstances", "StopInstances", "StartInstances"):
         for it in listed(p, "InstanceId"):
             yield f"ec2:{action}", arn("ec2", region, f"instance/{it}"), tags_of(it)
+    elif action == "ModifyInstanceAttribute":
+        yield f"ec2:{action}", arn("ec2", region, f"instance/{p['InstanceId']}"), tags_of(p["InstanceId"])
     elif action == "CreateVolume":
         tags = {key: value for it in listed(p, "TagSpecification") for key, value in tags_in(it).items()}
         asked = {**{f"aws:RequestTag/{key}": value for key, value in tags.items()}, "aws:TagKeys": list(tags)}

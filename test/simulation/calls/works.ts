@@ -376,6 +376,19 @@ export const FEATURE_WORKS: Readonly<Record<string, Work>> = {
     begin: (id, world) =>
       world.upload(`groups/${id}.json`, JSON.stringify(watchingAlarm(id, { ImageId: NEW }))),
   },
+  'flagged-volume': {
+    needs: anyOf(REPLACING, 'ModifyInstanceAttribute', 'reconcile ec2:(Describe|Attach)Volume'),
+    before: (id) => withDisk(id, 10, ['a']),
+    begin: (ID, world, Instances) => {
+      for (const { id, attachment } of world.cloud.ec2.volumes())
+        if (attachment?.instance === Instances[0]) world.others.deleteOnTermination(id);
+      return world.api('Group.ReplaceInstances', { ID, Instances: [...Instances] });
+    },
+    isDone: (id, world, members) =>
+      hasReplaced(1)(id, world, members) &&
+      world.cloud.ec2.volumes().some((it) => it.tags['infrakit.group'] === id && it.state === 'in-use'),
+    terminates: 1,
+  },
   // The next three works reach calls that are made only after a race or another failure.
   'overtaken-event': {
     needs: /RunInstances/,

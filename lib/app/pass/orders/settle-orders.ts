@@ -6,6 +6,7 @@ import { readCommands } from '../follow-commands.js';
 import { type PassState, saveGroup } from '../pass-state.js';
 import { orRetryLater } from '../unless-call-fails.js';
 import { settleVolumes } from '../volumes/create-volumes.js';
+import { preserveVolumes } from '../volumes/preserve-volumes.js';
 import { type Issued, issueLaunches, lookForLaunched } from './launch.js';
 import { destroyReturned } from './plugin-destroys.js';
 import { startWarm } from './start-warm.js';
@@ -20,6 +21,7 @@ const NOTHING: Issued = { anyOpen: false, throttled: false };
  */
 export const settleOrders = async (state: PassState): Promise<Issued> => {
   if (state.volumes !== undefined) await settleVolumes(state);
+  await preserveVolumes(state);
   await destroyReturned(state);
   if (state.group.orders.length === 0) return NOTHING;
   await publishOrderEvents(state);

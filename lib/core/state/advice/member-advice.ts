@@ -2,6 +2,7 @@ import { SERIES_GAP_MINUTES } from '../../member/failure-series.js';
 import { GROUP_TAG, STACK_TAG } from '../../member/tags.js';
 import type { MemberCause } from '../../problem/cause.js';
 import { targetGroupName } from '../../text/target-group-name.js';
+import { preserveArguments } from '../../volumes/delete-on-termination.js';
 import {
   type Advice,
   bootOutput,
@@ -46,6 +47,24 @@ const restoreChecks = ({ unreached, instance }: Incident) =>
 
 /** Only stop protection has a key in documents. */
 const protectionOf = ({ key }: Incident) => (key === undefined ? 'termination' : 'stop');
+
+const removeProtection = (it: Incident) =>
+  losing(
+    change(
+      'protection',
+      `remove the ${protectionOf(it)} protection of ${it.resource}`,
+      ec2(it, `modify-instance-attribute --instance-id ${it.resource} --no-disable-api-${protectionOf(it)}`),
+    ),
+    'the instance may be terminated',
+    'its data outside Volumes',
+  );
+
+const preserveVolume = (it: Incident, device: string) =>
+  change(
+    'volume',
+    `clear DeleteOnTermination of ${device} yourself, or allow Holdfast's role ec2:ModifyInstanceAttribute`,
+    ec2(it, preserveArguments(it.resource ?? '', device)),
+  );
 
 const replaceEarly = ({ group, instances }: Incident) =>
   losing(
@@ -294,18 +313,7 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
   ],
   'termination-refused': (it) => [
     describe(it),
-    losing(
-      change(
-        'protection',
-        `remove the ${protectionOf(it)} protection of ${it.resource}`,
-        ec2(
-          it,
-          `modify-instance-attribute --instance-id ${it.resource} --no-disable-api-${protectionOf(it)}`,
-        ),
-      ),
-      'the instance may be terminated',
-      'its data outside Volumes',
-    ),
+    it.device === undefined ? removeProtection(it) : preserveVolume(it, it.device),
   ],
   'tags-lost': (it) => {
     const { instances, resource: stack, group } = it;

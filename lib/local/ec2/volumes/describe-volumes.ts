@@ -6,6 +6,7 @@ import { sights } from '../filter-instances.js';
 import { type FilterFacets, matching } from '../filters.js';
 import { tagList } from '../instance-shape.js';
 import { page, unpaged } from '../paging.js';
+import { MAPPED_DISK_GIB } from './delete-on-termination.js';
 import { type VolumeFacts, type VolumeVersion, volumeAsOf } from './volume-item.js';
 
 interface Placed {
@@ -81,7 +82,7 @@ const placed = ({ state, volumes }: Ec2Context, time: Instant): readonly Placed[
             VolumeId: id,
             AvailabilityZone: facts.zone,
             State: 'in-use' as const,
-            Size: 8,
+            Size: MAPPED_DISK_GIB,
             VolumeType: 'gp3' as const,
             Tags: tagList(version.volumeTags),
             Attachments: [
@@ -90,7 +91,7 @@ const placed = ({ state, volumes }: Ec2Context, time: Instant): readonly Placed[
                 InstanceId: facts.id,
                 Device: device,
                 State: 'attached' as const,
-                DeleteOnTermination: true,
+                DeleteOnTermination: !version.keptDevices?.includes(device),
               },
             ],
           },
@@ -126,7 +127,7 @@ export const describedVolume = (facts: VolumeFacts, version: VolumeVersion): Vol
               Device: attachment.device,
               State: attachment.state,
               AttachTime: new Date(attachment.at),
-              DeleteOnTermination: false,
+              DeleteOnTermination: attachment.deleteOnTermination ?? false,
             },
           ],
   };

@@ -1,0 +1,61 @@
+import { isTransient } from '../../../core/base/errors.js';
+import type { InstanceId } from '../../../core/base/ids.js';
+import { type DiskMapping, isPresent } from '../../../core/member/instance.js';
+import { clipped } from '../../../core/text/issue-path.js';
+import { atRiskText, mappingsAtRisk } from '../../../core/volumes/delete-on-termination.js';
+import { hasTimeFor, type PassState, publishEvent, saveGroup } from '../pass-state.js';
+import { unlessCallFails } from '../unless-call-fails.js';
+
+const PRESERVE_CALL_MS = 15_000;
+const LONGEST_ERROR = 300;
+
+/**
+ * The group's volumes that EC2 would delete with this instance. The record covers a volume that has lost its tags, and the tags cover
+ * one that is not on record yet.
+ */
+export const volumesAtRisk = (
+  { attached, group, volumes = [] }: PassState,
+  instance: InstanceId,
+): readonly DiskMapping[] => mappingsAtRisk(attached?.get(instance), [...(group.volumes ?? []), ...volumes]);
+
+/** Clears `DeleteOnTermination` of the members' volumes, also under a freeze, because EC2 or a user may terminate an instance at any time. */
+export const preserveVolumes = async (state: PassState): Promise<void> => {
+  const { group, records, runtime } = state;
+  if (runtime.observes || (group.watch !== 'watched' && group.watch !== 'destroying')) return;
+  for (const { id } of records.filter((it) => isPresent(it) && !it.untagged))
+    for (const mapping of volumesAtRisk(state, id))
+      if (hasTimeFor(state, PRESERVE_CALL_MS)) await unlessCallFails(state, preserve(state, id, mapping));
+};
+
+const preserve = async (state: PassState, instance: InstanceId, mapping: DiskMapping): Promise<void> => {
+  try {
+    await state.runtime.volumes.preserve(instance, mapping);
+  } catch (error) {
+    const call = state.runtime.failures.callOf(error);
+    if (call !== undefined && !isTransient(error))
+      await blockTermination(state, instance, mapping, call.message);
+    throw error;
+  }
+  const reason = `${mapping.volume} (DeleteOnTermination is cleared, so the volume outlives ${instance})`;
+  await publishEvent(state, 'volume.changed', reason, { what: mapping.volume, instance });
+};
+
+/** Marks the instance's destroy order, if it has one, as waiting for an operator. */
+const blockTermination = async (
+  state: PassState,
+  instance: InstanceId,
+  mapping: DiskMapping,
+  error: string,
+): Promise<void> => {
+  const { orders } = state.group;
+  const order = orders.find((it) => it.kind === 'destroy' && it.instance === instance);
+  if (
+    order?.kind !== 'destroy' ||
+    volumesAtRisk(state, instance).some((it) => it.device === order.deletesDevice)
+  )
+    return;
+  const blocked = `${atRiskText(instance, mapping)}, and Holdfast cannot clear that: ${clipped(error, LONGEST_ERROR)}`;
+  await publishEvent(state, 'instance.blocked', blocked, { instance, what: order.id });
+  const marked = { ...order, blocked, deletesDevice: mapping.device };
+  await saveGroup(state, { orders: orders.map((it) => (it === order ? marked : it)) }, false);
+};
