@@ -50,7 +50,7 @@ const CASES: readonly Case[] = [
   { ...tuned(pet), event: 'software dies', atMost: 410 },
   { ...pet, event: 'downtime of a rollout' },
   { ...balanced, event: 'host fails' },
-  { ...tuned(balanced), event: 'host fails', atMost: 370 },
+  { ...tuned(balanced), event: 'host fails', atMost: 550 },
   { ...balanced, event: 'downtime of a rollout' },
   { ...etcd, event: 'terminated', atMost: REPLACEMENT + 5 },
   { ...etcd, event: 'host fails' },

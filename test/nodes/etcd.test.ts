@@ -1,6 +1,7 @@
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pets } from '../support/scenario/scenario-specs.js';
+import { restsBetweenSweeps } from './support/at-rest.js';
 import { etcdctlAt, fetchCertificate, launchClient } from './support/clients.js';
 import { describeOnNodes } from './support/describe-on-nodes.js';
 import { nodeProfile } from './support/node-profile.js';
@@ -76,6 +77,8 @@ describeOnNodes('etcd', () => {
     await fetchCertificate(world, client, 'kv');
     await expectOneCluster();
   });
+
+  it('is woken by no sweep while it is sound', () => restsBetweenSweeps(world, 'kv'));
 
   it('refuses a caller without a certificate, and a client on the peer port', async () => {
     const at = ADDRESSES[0];

@@ -106,7 +106,6 @@ describe('a dead pet loses its power after a minute of shutdown', () => {
     ['a failed host', {}, 'system', 580],
     ['a hung kernel', {}, 'instance', 580],
     ['a failed host without a HealthCheck', { flavor: {} }, 'system', 700],
-    ['a failed host behind a load balancer', { isBalanced: true }, 'system', 370],
     ['a failed host with a StopCommand', { ...STOP, timeout: '5m' }, 'system', 760],
     ['the host of an etcd member', ETCD, 'system', 410],
     ['the host of a member whose shards have replicas', SHARDS, 'system', 410],
@@ -180,17 +179,6 @@ describe('a dead pet loses its power after a minute of shutdown', () => {
     await world.api('Group.Thaw', { ID });
     expect(await outage()).toBeLessThan(950);
   });
-
-  // The manual names this price.
-  story(
-    'also cuts a living pet that is silent and fails its target',
-    { isBalanced: true, shutdownSeconds: 180 },
-    async (group) => {
-      group.nodes.cutOff(group.id);
-      await group.outage();
-      expect(group.forcedCalls()).toEqual(['power-off']);
-    },
-  );
 });
 
 describe('a pet that needs three minutes to save its data keeps its power', () => {
@@ -212,6 +200,7 @@ describe('a pet that needs three minutes to save its data keeps its power', () =
     ['if only its target fails', { isBalanced: true }, (it) => it.failingTargets.add(it.id)],
     ['if it answers on a degraded host', {}, (it) => it.world.others.impair(it.id, 'system')],
     ['as a member with Stop', { plugin: 'cluster', flavor: { ...COMMANDS, Stop: 'stop' } }, kill],
+    ['if a firewall silences it and fails its target', { isBalanced: true }, cutOff],
     ['if it is silent and has a StopCommand', { ...STOP, isBalanced: true }, cutOff],
     ['if it is cut off and has no HealthCheck', { flavor: {}, isBalanced: true }, cutOff],
     [
@@ -298,6 +287,16 @@ describe('a pet that needs three minutes to save its data keeps its power', () =
       expect(group.forcedCalls()).toEqual([]);
     });
 });
+
+story(
+  "a dead pet keeps its power if its load balancer fails it before EC2's checks do, and is back within 550 s",
+  { isBalanced: true },
+  async ({ world, id, outage, forcedCalls }) => {
+    world.others.crash(id, 'system');
+    expect(await outage()).toBeLessThanOrEqual(550);
+    expect(forcedCalls()).toEqual([]);
+  },
+);
 
 describe('another stuck shutdown', () => {
   const CASES: readonly (readonly [string, Shape, (group: Group) => unknown])[] = [

@@ -29,7 +29,7 @@ export const admitMember = async (state: PassState): Promise<void> => {
 /** Lets the held members start with their stale data, if they may. That changes no member list, so a freeze does not delay it. */
 export const releaseMembers = async (state: PassState): Promise<void> => {
   const { runtime, revision, group, cluster, quorum } = state;
-  const held = heldIn(state.notes);
+  const held = heldIn(state.probed?.notes);
   if (held.length === 0 || group.watch !== 'watched' || runtime.observes) return;
   const release = releaseOf(cluster, quorum, newestVolumes(group, revision), runtime.clock.now());
   if (release === undefined) return;

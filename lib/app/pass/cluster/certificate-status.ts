@@ -10,11 +10,11 @@ import type { PassState } from '../pass-state.js';
 export const certificateStatus = ({
   group,
   records,
-  certificates,
+  probed,
 }: PassState): Pick<GroupStatus, 'certificate'> => {
   if (group.watch !== 'watched') return {};
   const members = new Set(records.filter(isPresent).map(({ id }) => id));
-  const news = certificates ?? { ending: [], answered: new Set() };
+  const news = probed?.certificates ?? { ending: [], answered: new Set() };
   const certificate = nextToEnd(group.status.certificate, news, (id) => members.has(id));
   return certificate === undefined ? {} : { certificate };
 };

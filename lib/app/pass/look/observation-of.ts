@@ -41,7 +41,7 @@ export const observationOf = async (state: PassState): Promise<Observation> => {
     ...(limits === undefined ? {} : { limits }),
     totals: state.load,
     ...longScript(state, steady),
-    ...(state.undecided?.size ? { undecided: state.undecided } : {}),
+    ...(state.probed?.undecided.size ? { undecided: state.probed.undecided } : {}),
     ...(checksLaunches(runtime, revision) ? { launchCheck: state.launchChecked ? 'done' : 'possible' } : {}),
     ...(state.ruleAlarms === undefined ? {} : { ruleAlarms: state.ruleAlarms }),
     ...(state.cluster === undefined ? {} : { cluster: state.cluster }),

@@ -26,7 +26,7 @@ export const clusterTraits = (state: PassState): ClusterTraits | undefined => {
   const place = clusterPlace(runtime, revision);
   const archive = flavor?.archive?.(properties);
   const known = state.group.status.cluster?.restoring;
-  const restoring = restoringMember(state, restoreSecondsIn(state.notes), known, runtime.clock.now());
+  const restoring = restoringMember(state, restoreSecondsIn(state.probed?.notes), known, runtime.clock.now());
   return (
     place && {
       path: place.path,

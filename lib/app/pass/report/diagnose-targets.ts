@@ -20,7 +20,7 @@ export const targetGroupCause = async (
     const own = stateOf(member);
     const failing = { kind: 'target-group-failing', resource } as const;
     if (own === 'unavailable') return sight.kind === 'read' ? failing : { ...failing, calls: sight.call };
-    if (own === undefined && state.unregistered?.has(member.id))
+    if (own === undefined && state.probed?.unregistered?.has(member.id))
       return { ...failing, calls: 'elasticloadbalancing:RegisterTargets' };
     if (own !== 'unused' || member.state !== 'running') continue;
     // A target in use shows that the target group has a listener, so only the zone is missing.

@@ -11,8 +11,8 @@ import { flavorContext } from '../../health/ask-flavor.js';
 import { heldIn, memberDataIn } from '../../health/node-notes.js';
 import type { PassState } from '../pass-state.js';
 
-const waitingIn = ({ cluster, quorum, group, revision, notes }: PassState, now: Instant) =>
-  releaseOf(cluster, quorum, newestVolumes(group, revision), now) === undefined ? heldIn(notes) : [];
+const waitingIn = ({ cluster, quorum, group, revision, probed }: PassState, now: Instant) =>
+  releaseOf(cluster, quorum, newestVolumes(group, revision), now) === undefined ? heldIn(probed?.notes) : [];
 
 /** Names the members that may not start yet, and the volumes that they wait for. */
 export const memberWaiting = (state: PassState, now: Instant): Problem | undefined => {
@@ -36,8 +36,8 @@ export const staleCause = (state: PassState, id: InstanceId | undefined): Cause 
 
 /** Adds the old copies from which a cluster can be recovered, unless a member has started with a complete one. */
 export const withOldCopies = (state: PassState, cause: Cause): Cause => {
-  const { group, revision, runtime, records, cluster, notes = new Map() } = state;
-  const data = memberDataIn(notes);
+  const { group, revision, runtime, records, cluster, probed } = state;
+  const data = memberDataIn(probed?.notes ?? new Map());
   if (cluster?.kind === 'read' || [...data.values()].some(({ role }) => role === 'voter')) return cause;
   // Only a flavor whose members wait before they start keeps the data of a removed member usable.
   const { plugin, properties } = revision.spec.flavor;
@@ -55,9 +55,9 @@ export const withOldCopies = (state: PassState, cause: Cause): Cause => {
 
 /** The cause of a lost quorum. Waiting cannot help once every member with data has answered that it is old. */
 export const lossCause = (state: PassState): Cause => {
-  const { group, revision, records, notes = new Map() } = state;
+  const { group, revision, records, probed } = state;
   const { resource, ...cause } = withOldCopies(state, quorumLossCause(state));
-  const data = memberDataIn(notes);
+  const data = memberDataIn(probed?.notes ?? new Map());
   const stale = records.filter(({ id }) => data.get(id)?.role === 'stale');
   const newest = newestVolumes(group, revision).map(({ slot }) => slot);
   const awaited = (newest.length > 0 ? newest : [...placesWithData(group, revision)]).filter(
