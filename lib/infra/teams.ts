@@ -29,10 +29,10 @@ export interface Team {
    */
   readonly clusters?: readonly string[];
   /**
-   * The IDs or patterns of the EBS snapshots that the team may use; `[]` allows none.
+   * The IDs or patterns of the EBS snapshots that the team may use.
    *
-   * Setting it also forbids launch templates, which can name any snapshot.
-   * @default any snapshot
+   * Only `['snap-*']` allows launch templates, which can name any snapshot.
+   * @default none
    */
   readonly snapshots?: readonly string[];
   /**

@@ -31,6 +31,7 @@ beforeAll(async () => {
     teams: {
       web: { groups: ['web-*'], clusters: ['web-*'], profiles: ['web'] },
       ci: { groups: ['ci-*'], clusters: ['ci-copy'], profiles: ['ci'], snapshots: ['snap-0c1*'] },
+      ops: { groups: ['ops-*'], clusters: ['ops-*'], profiles: ['ops'], snapshots: ['snap-*'] },
     },
   });
   await byAdmin(cattle('web-pay', 1, { run: as('db') }));
@@ -195,20 +196,38 @@ describe('snapshots', () => {
       cattle(`${team}-copy`, 1, { run: { ...as(team), ...mapping(id) } }),
   };
 
-  it.each(Object.entries(FORMS))('in %s are limited only when the grant lists snapshots', async (_, spec) => {
+  it.each(Object.entries(FORMS))('in %s are limited to those that the grant lists', async (_, spec) => {
     expect(await by('ci', spec('ci', 'snap-0db'))).toEqual(refused('use snapshot "snap-0db"'));
     expect(await by('ci', spec('ci', 'snap-0c1a'))).toBe(ACCEPTED);
-    expect(await by('web', spec('web', 'snap-0db'))).toBe(ACCEPTED);
+    expect(await by('web', spec('web', 'snap-0db'))).toEqual(refused('use snapshot "snap-0db".* lists none'));
+    expect(await by('ops', spec('ops', 'snap-0db'))).toBe(ACCEPTED);
   });
 
-  it('cannot be reached through a launch template or a single instance', async () => {
-    const run = { ...as('ci'), LaunchTemplate: { LaunchTemplateId: 'lt-1' } };
-    expect(await by('ci', cattle('ci-copy', 1, { run }))).toEqual(refused('launch template'));
-    const Properties = Object(FORMS.BlockDeviceMappings('ci', 'snap-0db').Properties).Instance.Properties;
-    const single = plane.apiBy('team-ci', 'Instance.Provision', {
-      Properties,
-      Tags: { 'infrakit.group': 'ci-one' },
-    });
-    expect(await outcome(single)).toEqual(refused('use snapshot'));
+  it('of a running group do not keep the team from scaling it', async () => {
+    const spec = (size: number, id: string) =>
+      cattle('web-seeded', size, { run: { ...as('web'), ...mapping(id) } });
+    await byAdmin(spec(0, 'snap-0db'));
+    expect(await by('web', spec(2, 'snap-0db'))).toBe(ACCEPTED);
+    expect(await by('web', spec(2, 'snap-0dc'))).toEqual(refused('use snapshot "snap-0dc"'));
+  });
+
+  const templated = (team: string) =>
+    cattle(`${team}-copy`, 1, { run: { ...as(team), LaunchTemplate: { LaunchTemplateId: 'lt-1' } } });
+
+  it.each(['ci', 'web'])(
+    'cannot be reached by %s through a launch template or a single instance',
+    async (team) => {
+      expect(await by(team, templated(team))).toEqual(refused('launch template'));
+      const Properties = Object(FORMS.BlockDeviceMappings(team, 'snap-0db').Properties).Instance.Properties;
+      const single = plane.apiBy(`team-${team}`, 'Instance.Provision', {
+        Properties,
+        Tags: { 'infrakit.group': `${team}-one` },
+      });
+      expect(await outcome(single)).toEqual(refused('use snapshot'));
+    },
+  );
+
+  it('in a launch template are allowed by "snap-*"', async () => {
+    expect(await by('ops', templated('ops'))).toBe(ACCEPTED);
   });
 });

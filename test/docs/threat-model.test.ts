@@ -33,7 +33,7 @@ const TESTS: Readonly<Record<string, readonly (readonly [file: string, title: st
       'test/app/team-limits.test.ts',
       "may not name an address that another team's group declares, joins or runs on",
     ],
-    ['test/app/team-limits.test.ts', 'in %s are limited only when the grant lists snapshots'],
+    ['test/app/team-limits.test.ts', 'in %s are limited to those that the grant lists'],
   ],
   'a committer, where documents have to be [signed]': [
     ['test/app/signers.test.ts', '%s is refused without signatures'],

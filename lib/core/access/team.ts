@@ -7,7 +7,7 @@ export interface Team {
   readonly clusters: readonly string[];
   /** Names of the instance profiles that its instances may run with. */
   readonly profiles: readonly string[];
-  /** IDs of the snapshots that its documents may name, and patterns of IDs. Absent: any. */
+  /** IDs of the snapshots that its documents may name, and patterns of IDs. Absent: none. */
   readonly snapshots?: readonly string[];
   /** Names of the instance plugins that its groups may use beside EC2. Absent: none. */
   readonly instancePlugins?: readonly string[];
