@@ -34,8 +34,6 @@ class Shop extends Stack {
           ImageId: 'resolve:ssm:/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-x86_64',
           InstanceType: 't3.small',
           SecurityGroupIds: [nodes.securityGroupId],
-          // Containers cannot use the role of their node.
-          MetadataOptions: { HttpPutResponseHopLimit: 1 },
           ...(profile ? { IamInstanceProfile: { Arn: profile.instanceProfileArn } } : {}),
         },
         Subnets: vpc.publicSubnets.map((it) => it.subnetId),

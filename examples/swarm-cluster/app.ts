@@ -20,6 +20,4 @@ new SwarmCluster(stack, 'swarm', {
     batch: { size: 1, instanceType: 't4g.small', properties },
   },
   publish: [80],
-  // Containers cannot use the role of their node.
-  metadataHopLimit: 1,
 });

@@ -28,10 +28,8 @@ const CATTLE = textOf('cattle.yaml')
   .replace('/dev/sda1', '/dev/xvda')
   .replace(/( +- )until .*/, '$1apt-get update -y\n$1apt-get install -y nginx');
 
-const withoutHopLimit = (file: string): string => textOf(file).replace(/"MetadataOptions".*/g, '');
-
 /** The local demo as it was released, before it named instance profiles. */
-const demo = (file: string): string => withoutHopLimit(file).replace(/"IamInstanceProfile".*/g, '');
+const demo = (file: string): string => textOf(file).replace(/"IamInstanceProfile".*/g, '');
 
 /** Instances carry these as a tag. Another hash for the same document would replace them all. */
 it.each([
@@ -48,7 +46,7 @@ it.each([
   [demo('quickstart.json'), ['2zoglu4kdwyh2gsbwuo5oddc3i5xkfjq', 'l6cskdtxlnwocvmt3625vooydg3xclsi']],
   [demo('rolling.json'), ['xbgkmvoq66wcw4wgnhlddyi57ejixdke']],
   ['several-groups.json', ['tbppf3yzhauaywmq7pxvklchsutyprtn', 'pj7i4nwujf6jvbskamy6agnvsnk43xnf']],
-  [withoutHopLimit('swarm.json'), ['y3c3nfwm53wsotsl2lswjjidinpssnca', 'fl2epdntsko4gwwlsdz6i36f2dx7gltu']],
+  ['swarm.json', ['y3c3nfwm53wsotsl2lswjjidinpssnca', 'fl2epdntsko4gwwlsdz6i36f2dx7gltu']],
   ['v1-form.yaml', ['gjrpabiqgl3wgz6z5ibfy54naiv6bojp', 'hlylgpww2fiuz3krixs7npqvc3q5c4pq']],
   ['zookeeper.json', ['2pvjzcdqgqknetzolajhlcndrsl72tnm']],
   [INFRAKIT, ['7eivesmoxozyvo5uhcu7npytzygfp6zw']],

@@ -184,7 +184,7 @@ describe('an InstanceGroup', () => {
     group('private', { machineImage: MachineImage.fromSsmParameter('/shop/image') });
     const specs = specsOf(stack);
     expect(inputOf(specs.unknown).BlockDeviceMappings).toBeUndefined();
-    expect(messagesOf(unknown, 'warning')).toEqual([expect.stringContaining('set rootVolume.deviceName')]);
+    expect(messagesOf(unknown, 'warning')).toEqual([]);
     expect(messagesOf(wrong, 'warning')).toEqual([expect.stringContaining('adds a second volume')]);
     expect(inputOf(specs.named).BlockDeviceMappings).toEqual([
       { DeviceName: '/dev/sda1', Ebs: { ...ROOT, VolumeSize: 30 } },

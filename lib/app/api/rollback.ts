@@ -7,6 +7,7 @@ import { hasOtherImages } from '../../core/revision/kept-members.js';
 import { originOf } from '../../core/revision/origin.js';
 import { revertTarget } from '../../core/revision/rollback-target.js';
 import type { Pins } from '../../core/spec/group-spec.js';
+import { hasSameDefaults } from '../../core/spec/launch-defaults.js';
 import type { Committed, Params } from '../api-types.js';
 import { basedOn } from '../commit/basis.js';
 import { answerTo, commitGroups } from '../commit/commit-groups.js';
@@ -120,6 +121,7 @@ const sameConfigLine = (record: GroupRecord, restoresImages: boolean): string =>
 };
 
 const pinsDiffer = (a: Pins, b: Pins): boolean =>
+  !hasSameDefaults(a, b) ||
   a.launchTemplateVersion !== b.launchTemplateVersion ||
   JSON.stringify(a.prepared) !== JSON.stringify(b.prepared) ||
   Object.entries(a.images).some(([alias, image]) => b.images[alias] !== image);

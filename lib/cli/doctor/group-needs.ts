@@ -5,6 +5,7 @@ import { instanceId } from '../../core/base/ids.js';
 import { mapInFlight } from '../../core/base/in-flight.js';
 import { withoutNulls } from '../../core/base/json.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
+import { ROOT_DEVICE_NAMES } from '../../core/spec/launch-defaults.js';
 import { installsSsmAgent } from '../../core/spec/user-data.js';
 import type { DeclaredVolume } from '../../core/volumes/volume.js';
 import { flavorRegistry } from '../../flavors/index.js';
@@ -76,11 +77,15 @@ export async function needsOf(account: Account, spec: GroupSpec): Promise<GroupN
     profile: input.IamInstanceProfile?.Arn ?? input.IamInstanceProfile?.Name,
     template: own.LaunchTemplate?.LaunchTemplateName ?? own.LaunchTemplate?.LaunchTemplateId,
     disks: [
+      ...[...devices].flatMap(([device = '', ebs]) => {
+        // Without a launch template, a new config encrypts the root volume.
+        const byDefault = own.LaunchTemplate === undefined && ROOT_DEVICE_NAMES.includes(device);
+        return ebs ? [{ key: ebs.KmsKeyId, isEncrypted: ebs.Encrypted ?? byDefault }] : [];
+      }),
       // The image's root volume.
-      ...(devices.size === 0 ? [{ key: undefined, isEncrypted: false }] : []),
-      ...[...devices.values()].flatMap((ebs) =>
-        ebs ? [{ key: ebs.KmsKeyId, isEncrypted: ebs.Encrypted === true }] : [],
-      ),
+      ...(ROOT_DEVICE_NAMES.some((it) => devices.get(it))
+        ? []
+        : [{ key: undefined, isEncrypted: own.LaunchTemplate === undefined }]),
       ...volumes.map(({ kmsKey, encrypted }) => ({ key: kmsKey, isEncrypted: encrypted === true })),
     ],
     hasTargetGroups: (properties.TargetGroupARNs ?? []).length > 0,

@@ -144,7 +144,7 @@ export const metadataOptions = z.strictObject({
     .int()
     .min(1)
     .max(64)
-    .meta(describeKey('Hop limit of metadata token responses; containers need 2', 2))
+    .meta(describeKey('Hop limit of metadata token responses; containers need 2, and new clusters get 1', 2))
     .optional(),
   HttpTokens: z
     .enum(['required', 'optional'])

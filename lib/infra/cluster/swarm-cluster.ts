@@ -46,11 +46,11 @@ export interface SwarmClusterProps extends ClusterNetworkProps {
   /**
    * The hop limit of the instance metadata service, for groups that set none.
    *
-   * Set it to 1 in a new cluster: containers then cannot use the role of their node. Setting or changing it replaces the instances.
-   * @default the account's or the image's, and a warning at synth
+   * Set it to 2 if containers use the role of their node, which reads the join token. Setting or changing it replaces the instances.
+   * @default 1 for a new group
    */
   readonly metadataHopLimit?: number;
-  /** The root volume, for groups that set none. @default the image's */
+  /** The root volume, for groups that set none. @default the image's, encrypted */
   readonly rootVolume?: RootVolume;
   /**
    * An existing control plane, or the options of a new one.
@@ -92,7 +92,6 @@ const ENGINES_PORT = 7946;
  * new SwarmCluster(stack, 'shop', {
  *   workers: { web: { size: 4, spot: true } },
  *   publish: [80],
- *   metadataHopLimit: 1,
  * });
  */
 export class SwarmCluster extends Construct {

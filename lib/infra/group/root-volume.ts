@@ -43,7 +43,7 @@ export function rootDeviceOf(images: readonly string[]): string | undefined {
 }
 
 /** The advice for an image whose root device is unknown. */
-export const NAME_THE_DEVICE =
+const NAME_THE_DEVICE =
   'set rootVolume.deviceName to the RootDeviceName that "aws ec2 describe-images" shows, such as /dev/xvda or /dev/sda1';
 
 /** The entry of `BlockDeviceMappings` for a root volume. @throws if the device is neither given nor known. */

@@ -126,6 +126,7 @@ beforeEach(() => {
     .on(EC2.DescribeNatGatewaysCommand)
     .resolves({ NatGateways: [{ State: 'available', SubnetId: 'subnet-2', VpcId: 'vpc-1' }] });
   ec2.on(EC2.GetEbsEncryptionByDefaultCommand).resolves({ EbsEncryptionByDefault: false });
+  ec2.on(EC2.GetEbsDefaultKmsKeyIdCommand).resolves({ KmsKeyId: 'alias/aws/ebs' });
   route([toNat]);
   endpoints();
   egress({ IpProtocol: '-1' });
@@ -451,6 +452,25 @@ it('requires a route to S3 for InstallSsmAgent, whatever the flavor', async () =
 it('reports access to roles and keys as not checked before a deployment', async () => {
   expect(await lines('node-role', {})).toMatch(/^not checked .*nodeRoles/);
   expect(await lines('volume-key', {})).toMatch(/^not checked .*volumeKeys/);
+});
+
+it.each<[string, JsonObject, RegExp]>([
+  ['no mapping', {}, /^failed .*volumeKeys/],
+  [
+    'a larger root',
+    { BlockDeviceMappings: [{ DeviceName: '/dev/sda1', Ebs: { VolumeSize: 30 } }] },
+    /^failed /,
+  ],
+  [
+    'a plain second disk',
+    { BlockDeviceMappings: [{ DeviceName: '/dev/sdb', Ebs: { VolumeSize: 9 } }] },
+    /^failed /,
+  ],
+  ['a plain root', { BlockDeviceMappings: [{ DeviceName: '/dev/xvda', Ebs: { Encrypted: false } }] }, /^$/],
+])("checks the account's default EBS key for the root volume of a group with %s", async (_, launch, line) => {
+  ec2.on(EC2.GetEbsDefaultKmsKeyIdCommand).resolves({ KmsKeyId: 'arn:key' });
+  iam.on(SimulatePrincipalPolicyCommand).resolves({});
+  expect(await lines('volume-key', { stack, groups: [group(launch)] })).toMatch(line);
 });
 
 it('checks what a synthesized template needs, and exits with 1 when it does not fit', async () => {

@@ -71,15 +71,12 @@ describe('a swarm in one construct', () => {
     expect(groups['swarm-managers']?.text).toContain('TargetGroupARNs');
   });
 
-  it('leaves the hop limit of an existing app as it is, and warns', () => {
+  it('leaves the hop limit of an existing app to the commit, without a warning', () => {
     const { stack } = swarm();
     expect(groupsOf(Template.fromStack(stack))['swarm-managers']?.text).not.toMatch(
       /MetadataOptions|AddressPool/,
     );
-    Annotations.fromStack(stack).hasWarning(
-      '/Swarm/swarm/Managers',
-      Match.stringLikeRegexp('set metadataHopLimit to 1'),
-    );
+    Annotations.fromStack(stack).hasNoWarning('*', Match.stringLikeRegexp('metadataHopLimit'));
   });
 
   it('sets the hop limit for all groups that name none, and the address pool', () => {
@@ -88,7 +85,6 @@ describe('a swarm in one construct', () => {
     const groups = Object.values(groupsOf(Template.fromStack(stack)));
     expect(groups.map(({ text }) => /HopLimit\\":(\d)/.exec(text)?.[1])).toEqual(['1', '1', '2']);
     expect(groups[0]?.text).toContain('10.128.0.0/12');
-    Annotations.fromStack(stack).hasNoWarning('*', Match.stringLikeRegexp('metadataHopLimit'));
   });
 
   it('checks the health of nodes, not of a service that may not exist', () => {

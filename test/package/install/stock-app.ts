@@ -12,7 +12,7 @@ export class ShopStack extends Stack {
   constructor(scope: Construct, id: string, props?: StackProps) {
     super(scope, id, props);
     const controlPlane = new ControlPlane(this, 'Holdfast');
-    const { network } = new SwarmCluster(this, 'swarm', { controlPlane, managers: 1, metadataHopLimit: 1 });
+    const { network } = new SwarmCluster(this, 'swarm', { controlPlane, managers: 1 });
     const properties: GroupProperties = {
       Allocation: { Size: 2 },
       Instance: {

@@ -1,11 +1,9 @@
 import { isTransient, RefusedError } from '../../../core/base/errors.js';
 import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
+import { ROOT_DEVICE_NAMES } from '../../../core/spec/launch-defaults.js';
 import type { Runtime } from '../../runtime.js';
 import type { Findings } from '../findings.js';
-
-/** Which of these is the root differs by image (EC2 User Guide, "Device names on Linux instances"). */
-const ROOT_DEVICES: readonly string[] = ['/dev/xvda', '/dev/sda1'];
 
 /** Warns of a mapping that names another image's root device. An image that cannot be read now causes no warning. */
 export const checkRootDevice = async (
@@ -17,7 +15,7 @@ export const checkRootDevice = async (
     .flat()
     .flatMap((it: Json, index) => {
       const device = String(field(it, 'DeviceName'));
-      return ROOT_DEVICES.includes(device) && field(it, 'NoDevice') === null ? { device, index } : [];
+      return ROOT_DEVICE_NAMES.includes(device) && field(it, 'NoDevice') === null ? { device, index } : [];
     });
   if (mapped.length === 0) return {};
   const roots = await runtime.pins.rootDevices(properties, pins).catch((error: unknown) => {
@@ -26,7 +24,7 @@ export const checkRootDevice = async (
   });
   const warnings = Object.entries<string>(roots).flatMap(([image, root]) =>
     mapped
-      .filter(({ device }) => device !== root && ROOT_DEVICES.includes(root))
+      .filter(({ device }) => device !== root && ROOT_DEVICE_NAMES.includes(root))
       .map(
         ({ device, index }) =>
           `Instance.Properties.RunInstancesInput.BlockDeviceMappings[${index}].DeviceName: the root device of ${image} is ${root}, so "${device}" does not set the root volume's size or encryption; write "${root}"`,

@@ -1,0 +1,108 @@
+import type { Json } from '../../core/base/json.js';
+import { getAt } from '../../core/base/json-path.js';
+import type { GroupSpec, Pins, PluginSpec, Revision } from '../../core/spec/group-spec.js';
+import {
+  type DefaultPins,
+  defaultHopLimit,
+  hasLaunchTemplate,
+  hasOneHop,
+  launchedImageIds,
+  rootToEncrypt,
+} from '../../core/spec/launch-defaults.js';
+import { flavorContext } from '../health/ask-flavor.js';
+import type { Runtime } from '../runtime.js';
+import type { Findings } from './findings.js';
+import { type Origin, undoesCommit } from './origin.js';
+import { ifAnswered } from './unoffered-zones.js';
+
+const HOP_LIMIT = 'Properties.Instance.Properties.RunInstancesInput.MetadataOptions.HttpPutResponseHopLimit';
+
+const STATE_THE_LIMIT =
+  "this running cluster must state its hop limit (metadataHopLimit in the CDK): 1 keeps containers from their node's role, which reads the join token; 2 lets them use it";
+
+const ONE_HOP =
+  "Metadata hop limit 1: containers outside the host's network cannot use the node's role (HttpPutResponseHopLimit: 2 lets them)";
+
+const ENCRYPTED_ROOT =
+  "Encrypted root volumes: if the account's default EBS key is customer managed, it must be in volumeKeys";
+
+interface Before {
+  /** The revisions that the group launches from: the current one, then the steady one. Empty for a new group. */
+  readonly running: readonly Revision[];
+  readonly origin: Origin;
+}
+
+/**
+ * Pins one hop for a cluster and encrypted root volumes, for a config that is new to the group. A config that the group runs keeps
+ * what it has: a rollback compares only hashes and images, so it could not undo a default that a restart had added.
+ */
+export const pinDefaults = async (
+  runtime: Runtime,
+  spec: GroupSpec,
+  pins: Pins,
+  { running, origin }: Before,
+): Promise<Findings & { readonly pins: Pins }> => {
+  const { properties } = spec.instance;
+  if (hasLaunchTemplate(properties)) return { pins };
+  // A rollback must not fail for want of a default.
+  const lookUp = () => {
+    const question = runtime.pins.rootDevices(properties, pins);
+    return undoesCommit(origin) ? ifAnswered(question) : question;
+  };
+  const same = running.find((it) => it.spec.configHash === spec.configHash);
+  if (same !== undefined) {
+    const { hopLimit, rootDevices: known } = same.pins;
+    const hasNewImage = known && launchedImageIds(properties, pins).some((id) => known[id] === undefined);
+    return { pins: withDefaults(pins, { hopLimit, rootDevices: hasNewImage ? await lookUp() : known }) };
+  }
+  const hopLimit = isCluster(runtime, spec) ? 1 : undefined;
+  const lowersLimit =
+    defaultHopLimit(properties, { hopLimit }) !== undefined &&
+    runsContainers(runtime, spec.flavor) &&
+    running.some((it) => !hasOneHop(it.spec.instance.properties, it.pins));
+  const pinned = withDefaults(pins, {
+    hopLimit: lowersLimit ? undefined : hopLimit,
+    rootDevices: await lookUp(),
+  });
+  return {
+    pins: pinned,
+    says: explainDefaults(properties, pinned, running[0]),
+    // No health check notices that containers have lost the role.
+    issues: lowersLimit && !undoesCommit(origin) ? [{ path: HOP_LIMIT, message: STATE_THE_LIMIT }] : [],
+  };
+};
+
+const withDefaults = (pins: Pins, { hopLimit, rootDevices }: DefaultPins): Pins => ({
+  ...pins,
+  ...(hopLimit !== undefined && { hopLimit }),
+  ...(rootDevices !== undefined && { rootDevices }),
+});
+
+const isCluster = (runtime: Runtime, spec: GroupSpec): boolean =>
+  runtime.flavors
+    .find(spec.flavor.plugin)
+    ?.cluster?.(spec.flavor.properties, flavorContext(runtime, { spec })) !== undefined;
+
+/** Whether the flavor, or a part of a combo, runs containers whose health it does not check. */
+const runsContainers = (runtime: Runtime, { plugin, properties }: PluginSpec): boolean => {
+  const { name = '' } = runtime.flavors.find(plugin) ?? {};
+  if (name !== 'combo') return name.startsWith('swarm/') || name.startsWith('kubernetes/');
+  return [getAt(properties, ['Flavors']) ?? properties].flat().some((part: Json) =>
+    runsContainers(runtime, {
+      plugin: String(getAt(part, ['Plugin'])),
+      properties: getAt(part, ['Properties']) ?? null,
+    }),
+  );
+};
+
+/** Names each default that the current revision does not apply. A new group outside a cluster keeps InfraKit's plan of one line. */
+const explainDefaults = (properties: Json, pins: Pins, current: Revision | undefined): readonly string[] => {
+  if (current === undefined && pins.hopLimit === undefined) return [];
+  const earlier = current ? appliedDefaults(current.spec.instance.properties, current.pins) : [];
+  return appliedDefaults(properties, pins).filter((line) => !earlier.includes(line));
+};
+
+const appliedDefaults = (properties: Json, pins: Pins): readonly string[] => {
+  const encrypts = Object.keys(pins.rootDevices ?? {}).some((id) => rootToEncrypt(properties, pins, id));
+  return [...(defaultHopLimit(properties, pins) ? [ONE_HOP] : []), ...(encrypts ? [ENCRYPTED_ROOT] : [])];
+};
