@@ -1,6 +1,7 @@
 import { HoldfastError, InvalidInputError } from '../core/base/errors.js';
 import { type Issue, issueText } from '../core/base/issue.js';
 import type { Json } from '../core/base/json.js';
+import type { BasedOn } from '../core/revision/based-on.js';
 import type { ExitCode } from './exit-code.js';
 import { oneLine } from './render/terminal-text.js';
 
@@ -11,6 +12,8 @@ export class Failure extends Error {
   readonly issues: readonly Issue[];
   /** A longer text for people, which replaces the message. */
   readonly text: string | undefined;
+  /** The revisions of the plan that the control plane wants confirmed. */
+  readonly basedOn: BasedOn | undefined;
   constructor(
     code: string,
     message: string,
@@ -18,6 +21,7 @@ export class Failure extends Error {
       readonly exitCode?: ExitCode;
       readonly issues?: readonly Issue[];
       readonly text?: string;
+      readonly basedOn?: BasedOn;
       readonly cause?: unknown;
     } = {},
   ) {
@@ -27,6 +31,7 @@ export class Failure extends Error {
     this.exitCode = more.exitCode ?? 1;
     this.issues = more.issues ?? [];
     this.text = more.text;
+    this.basedOn = more.basedOn;
   }
 }
 

@@ -39,7 +39,7 @@ describe('holdfast group destroy', () => {
   it('only reads when the answer is no', async () => {
     const ran = await run('group destroy web', { answers, types: ['n'] });
     expect(ran.exitCode).toBe(1);
-    expect(ran.sent).toMatchObject(onlyDescribes);
+    expect(ran.sent).toMatchObject(onlyDescribes.toReversed());
   });
 
   it('goes ahead with --yes', async () => {

@@ -45,7 +45,9 @@ describe('holdfast flavor recover', () => {
     expect(ran.asked[0]?.replace(/\s+/g, ' ')).toContain(
       'i-1 will become a new single-member cluster: data that only the other members had is lost permanently',
     );
-    expect(recovered(ran)).toEqual([{ ID: 'managers', Instance: 'i-1', Confirm: 'managers' }]);
+    expect(recovered(ran)).toEqual([
+      { ID: 'managers', Instance: 'i-1', Confirm: 'managers', BasedOn: { managers: 4 } },
+    ]);
     expect(ran.out).toBe('Recovered managers: a new cluster of "i-1" alone\n');
     expect(widest(ran.err)).toBeLessThanOrEqual(80);
   });

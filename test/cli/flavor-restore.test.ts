@@ -34,7 +34,7 @@ describe('holdfast flavor restore', () => {
     const ran = await run('flavor restore kv', { answers: answers(BACKUP), types: ['kv'] });
     expect(ran.exitCode).toBe(0);
     expect(ran.err).toContain(`newest backup 6h old, 2.1 MB; next at 2026-11-22 18:00:00 UTC\n${URL}\n`);
-    expect(restored(ran)).toEqual([{ ID: 'kv', From: URL, Confirm: 'kv' }]);
+    expect(restored(ran)).toEqual([{ ID: 'kv', From: URL, Confirm: 'kv', BasedOn: { kv: 4 } }]);
   });
 
   it('restores the named backup, and prints JSON', async () => {

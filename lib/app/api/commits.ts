@@ -31,6 +31,7 @@ export const commitAll = async (
     AskToGrow,
     RequestId,
     IfRevision,
+    BasedOn,
     Message,
     OnlyChanged,
     Strict,
@@ -70,6 +71,7 @@ export const commitAll = async (
     signed,
     message: Message,
     basis: again?.basis ?? stated,
+    basedOn: BasedOn,
     ...(RequestId === undefined ? {} : { requestId: RequestId }),
   };
   const files = new Map(Object.entries(Files));
@@ -152,6 +154,7 @@ const resize = async (runtime: Runtime, params: Params<'Group.SetSize'>): Promis
     asksToGrow: params.AskToGrow ?? false,
     origin: { name: 'scale', again: true, admission: admissionOf(record, record.revision) },
     basis: basedOn(record),
+    basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
   return only({ Groups: committed });

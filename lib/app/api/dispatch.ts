@@ -2,6 +2,7 @@ import { HoldfastError, InvalidInputError } from '../../core/base/errors.js';
 import { API_ALIASES, HOOKS_ALIAS, TEAM_ALIAS } from '../../core/deployment.js';
 import { type InvokedAlias, neededAlias, serves } from '../api-access.js';
 import { type Method, RPC_CODES, type RpcFailure, type RpcResponse } from '../api-types.js';
+import { ConfirmationNeededError } from '../commit/require-planned.js';
 import { forCaller } from '../failures/for-caller.js';
 import { requireOwnGroups } from '../require-team.js';
 import type { Runtime } from '../runtime.js';
@@ -98,5 +99,6 @@ const failureOf = (runtime: Runtime, method: Method, error: unknown): RpcFailure
           ...(error.issues.length > 0 && error.issues.every((it) => it.transient) && { transient: true }),
         }
       : {};
-  return { code: codeOf(error.name), message: error.message, data: { name: error.name, ...issues } };
+  const plan = error instanceof ConfirmationNeededError && { basedOn: error.basedOn };
+  return { code: codeOf(error.name), message: error.message, data: { name: error.name, ...issues, ...plan } };
 };

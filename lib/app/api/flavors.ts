@@ -7,6 +7,7 @@ import { firstOf } from '../../core/text/first-of.js';
 import { quoted } from '../../core/text/schema-issues.js';
 import type { Flavor } from '../../ports/flavor.js';
 import type { Params, Result } from '../api-types.js';
+import { requirePlannedGroup } from '../commit/require-planned.js';
 import { askFlavor, asMemberOf, flavorContext } from '../health/ask-flavor.js';
 import { foundingPath, viewWhenAllEnded } from '../health/ended-cluster.js';
 import { OVERDUE_MS } from '../health/late-answers.js';
@@ -138,11 +139,12 @@ export const healthyMembers = async (
 /** Validates the request here, to fail early. `reconcile` checks that the quorum is lost, right before it recovers. */
 export const recover = async (
   runtime: Runtime,
-  params: Params<'Flavor.Recover'>,
+  { BasedOn, ...params }: Params<'Flavor.Recover'>,
 ): Promise<Result<'Flavor.Recover'>> => {
   const { ID, Instance } = params;
   requireIdRepeated(params, 'its cluster is recreated');
   const cluster = await clusterOf(runtime, ID);
+  requirePlannedGroup(BasedOn, cluster.group);
   // Any flavor can found a new cluster once all members are gone, even without `recover`.
   if (foundingPath(runtime, cluster.revision) === undefined) clusterOperation(cluster, 'recover');
   survivorOf(cluster, Instance);

@@ -1,8 +1,10 @@
 import { InvalidInputError, RefusedError } from '../../core/base/errors.js';
+import { baseRevision } from '../../core/revision/based-on.js';
 import type { Scaling } from '../../core/spec/group-spec.js';
 import { plural } from '../../core/text/plural.js';
 import type { Committed, Params } from '../api-types.js';
 import { type CommitPrecondition, holdsFor, StaleBasisError } from '../commit/basis.js';
+import { requirePlannedGroup } from '../commit/require-planned.js';
 import type { Runtime } from '../runtime.js';
 import { limitsInForce } from '../window/limits-in-force.js';
 import { command } from './command.js';
@@ -18,7 +20,7 @@ const HELD_FOR = '1h';
  */
 export const holdSize = (
   runtime: Runtime,
-  { ID, Size, For = HELD_FOR, Pretend, RequestId }: Params<'Group.SetSize'>,
+  { ID, Size, For = HELD_FOR, Pretend, RequestId, BasedOn }: Params<'Group.SetSize'>,
   scaling: Scaling,
   basis: CommitPrecondition,
 ): Promise<Committed> =>
@@ -36,7 +38,8 @@ export const holdSize = (
       const until = now + durationOf(For);
       const words = `at ${plural(Size, 'instance')} until ${new Date(until).toISOString()}, whatever its load`;
       const answer = { ID, Plan: `Stays ${words}`, Changed: true, Destroys: 0, Warnings: [] };
-      if (Pretend) return { answer };
+      if (Pretend) return { answer: { ...answer, BasedOn: baseRevision(record) } };
+      requirePlannedGroup(BasedOn, record, [answer.Plan]);
       return {
         change: { held: { size: Size, until } },
         answer,

@@ -23,6 +23,7 @@ export const restart = async (runtime: Runtime, params: Params<'Group.Restart'>)
       admission: admissionOf(record, record.revision),
     },
     basis: basedOn(record),
+    basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
   return only({ Groups: groups });

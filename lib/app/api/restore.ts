@@ -4,6 +4,7 @@ import type { InstanceRecord } from '../../core/member/instance.js';
 import { requireEc2 } from '../../core/spec/ec2-only.js';
 import type { NodeTask } from '../../ports/flavor.js';
 import type { Params, Result } from '../api-types.js';
+import { requirePlannedGroup } from '../commit/require-planned.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { allowRepairs } from './lifecycle.js';
@@ -24,13 +25,14 @@ import { requireIdRepeated } from './require-group.js';
 /** Validates the request here, to fail early. The members check that the cluster is empty, right before the restore. */
 export const restore = async (
   runtime: Runtime,
-  params: Params<'Flavor.Restore'>,
+  { BasedOn, ...params }: Params<'Flavor.Restore'>,
 ): Promise<Result<'Flavor.Restore'>> => {
   const { ID, From } = params;
   requireIdRepeated(params, 'its cluster is recreated');
   const cluster = await clusterOf(runtime, ID);
   taskOf(cluster, From);
   if (params.Resume !== undefined) return readRestore(cluster, From, params.Resume);
+  requirePlannedGroup(BasedOn, cluster.group);
   await refuseIfAnotherRestores(cluster, await memberFor(cluster));
   const result = (await runtime.functions.call('reconcile', { restore: params })) as Result<'Flavor.Restore'>;
   // The other members are not in the restored cluster, and must be replaced.

@@ -101,6 +101,7 @@ const restore = async (
     confirm: params.Confirm ?? false,
     origin,
     basis: basedOn(record),
+    basedOn: params.BasedOn,
     ...(params.RequestId === undefined ? {} : { requestId: params.RequestId }),
   });
   return only({ Groups: groups });

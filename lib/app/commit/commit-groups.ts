@@ -5,6 +5,7 @@ import { editionOf } from '../../core/group/fields.js';
 import { groupEvent } from '../../core/group/group-event.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { newGroup } from '../../core/group/new-group.js';
+import { baseRevision } from '../../core/revision/based-on.js';
 import { lastDocumentSize } from '../../core/scaling/kept-size.js';
 import type { Committed } from '../api-types.js';
 import { publishEvents } from '../publish-events.js';
@@ -19,6 +20,7 @@ import { isOpen, openCommit } from './open-commit.js';
 import { proposeAll } from './propose-all.js';
 import { type Proposal, proposeCommit } from './propose-commit.js';
 import { requireConfirmed } from './require-confirmed.js';
+import { requirePlanned } from './require-planned.js';
 import { newestSignature, requireSigned } from './require-signed.js';
 import { admissionText } from './signed-record.js';
 import { isApplied, isSupersededUpload } from './upload-order.js';
@@ -52,7 +54,8 @@ export const commitGroups = async (
     throw new InvalidInputError([...alreadyCommitted(first.length - fresh.length, first.length), ...issues]);
   // A proposal in the bucket is reviewed before it is signed.
   if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireSigned(fresh);
-  if (request.pretend) return first.map(committedOf);
+  if (request.pretend) return first.map((it) => ({ ...committedOf(it), BasedOn: baseRevision(it.record) }));
+  requirePlanned(request.basedOn, fresh);
   requireConfirmed(request, fresh);
   // An upload needs no open commit: Lambda retries an interrupted one.
   const open = request.origin.upload === undefined ? await openCommit(runtime, fresh, request) : undefined;
@@ -125,6 +128,7 @@ export const commitOne = async (
     }
     if (issues.length > 0) throw new InvalidInputError(issues);
     requireSigned([proposal]);
+    requirePlanned(request.basedOn, [proposal]);
     requireConfirmed(request, [proposal]);
     try {
       return await write(runtime, { ...request, origin: proposal.origin }, proposal);

@@ -1,6 +1,7 @@
 import type { GroupId } from '../../core/base/ids.js';
 import type { NamedDestroy } from '../../core/group/group-record.js';
 import type { DocumentMark } from '../../core/revision/applied-document.js';
+import type { BasedOn } from '../../core/revision/based-on.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { CommitPrecondition } from './basis.js';
 import type { Origin } from './origin.js';
@@ -25,6 +26,8 @@ export interface CommitRequest {
   /** A group of this commit has no record, and adopts this control plane's instances. */
   readonly restoresGroups?: boolean;
   readonly basis: CommitPrecondition;
+  /** The revisions of the plan that the user has seen. */
+  readonly basedOn?: BasedOn | undefined;
 }
 
 /** The request as it applies to one of its groups. */

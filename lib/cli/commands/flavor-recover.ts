@@ -4,6 +4,7 @@ import { camelFields } from '../camel.js';
 import type { Command, Context, Word } from '../command.js';
 import { confirmByName } from '../confirm.js';
 import { Failure, usage } from '../failure.js';
+import { basedOnView, planningAgain } from '../plan-again.js';
 import { clusterText } from '../render/cluster.js';
 import { stepLines } from '../render/steps.js';
 import { otherGroupsText, silentWarning, survivorsText } from '../render/survivors.js';
@@ -84,7 +85,7 @@ export const recover: Command = {
     'holdfast flavor recover managers',
     'holdfast flavor recover managers --survivor i-0abc --confirm managers',
   ],
-  run: async (context, given) => {
+  run: planningAgain(async (context, given) => {
     const group = given.word(0);
     const target = await context.targetToChange();
     const [said, view] = [
@@ -131,12 +132,17 @@ export const recover: Command = {
     for (const warning of [...silentWarning(Survivors), ...(confirmed === undefined ? [] : [loss])])
       context.io.stderr.write(`${wrap(`warning: ${warning}`, context.width).join('\n')}\n`);
     await confirmByName(context, group, confirmed, loss);
-    const done = await target.call('Flavor.Recover', { ID: group, Instance: survivor, Confirm: group });
+    const done = await target.call('Flavor.Recover', {
+      ID: group,
+      Instance: survivor,
+      Confirm: group,
+      ...(confirmed === undefined && basedOnView(view)),
+    });
     return {
       text: `Recovered ${done.ID}: ${hanging('', done.Reason, context.width)}`,
       json: camelFields(done),
     };
-  },
+  }),
 };
 
 export const rotateTokens: Command = {

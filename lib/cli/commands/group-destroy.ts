@@ -1,4 +1,4 @@
-import type { VolumeView } from '../../app/api-types.js';
+import type { GroupView, VolumeView } from '../../app/api-types.js';
 import { plural } from '../../core/text/plural.js';
 import { camelDocument } from '../camel.js';
 import type { Command, Context, Given } from '../command.js';
@@ -7,6 +7,7 @@ import { type DestroyWarnings, destroyWarnings } from '../destroy-warnings.js';
 import { Failure } from '../failure.js';
 import { isPattern, namedGroups, PATTERN_HELP } from '../named-groups.js';
 import { PRETEND, pretends } from '../options/pretend-option.js';
+import { basedOnView, planningAgain } from '../plan-again.js';
 import { warningLines } from '../render/plan.js';
 import { storedIfReadable } from '../spec-change.js';
 import type { Target } from '../target/target.js';
@@ -23,10 +24,12 @@ export const destroy: Command = {
     { flags: '--expect <n>', help: 'the number of groups to destroy; the command is refused if it differs' },
   ],
   examples: ['holdfast group destroy web', "holdfast group destroy 'svc-*' --expect 7"],
-  run: async (context, given) => {
+  run: planningAgain(async (context, given) => {
     const isPretended = pretends(given);
     const target = await (isPretended ? context.target() : context.targetToChange());
     const ids = await namedGroups(target, given.words);
+    const mayAsk = context.io.interactive && !given.flag('yes') && !isPretended;
+    const views = mayAsk ? await describedGroups(target, ids) : undefined;
     const plans: DestroyWarnings[] = [];
     for (const id of ids)
       plans.push(
@@ -34,14 +37,17 @@ export const destroy: Command = {
       );
     const warnings = plans.flatMap((it) => it.warnings);
     await confirmEnd(context, target, given, ids, {
+      views,
       warnings,
       risksQuorum: plans.some((it) => it.risksQuorum),
     });
     const ended: Ended[] = [];
     const kept: VolumeView[] = [];
     for (const ID of ids) {
+      const view = views?.get(ID);
       const answer = await target.call('Group.Destroy', {
         ID,
+        ...(view && basedOnView(view)),
         ...(given.flag('skipHooks') ? { SkipHooks: true } : {}),
         ...(isPretended ? { Pretend: true } : { RequestId: context.world.random.id() }),
       });
@@ -65,8 +71,10 @@ export const destroy: Command = {
         ...(warnings.length === 0 ? {} : { warnings }),
       },
     };
-  },
+  }),
 };
+
+type Views = ReadonlyMap<string, GroupView>;
 
 type Ended = {
   readonly id: string;
@@ -78,16 +86,19 @@ const including = (retained: readonly string[]): string =>
   retained.length === 0 ? '' : `, including the retained ${retained.join(', ')}`;
 
 /** A group that cannot be described is left to the destroy, which reports why. */
-const retainedIn = async (target: Target, ids: readonly string[]): Promise<readonly string[]> => {
-  const retained: string[] = [];
+const describedGroups = async (target: Target, ids: readonly string[]): Promise<Views> => {
+  const views = new Map<string, GroupView>();
   for (const ID of ids) {
     const group = await target.call('Group.DescribeGroup', { ID }).catch((error: unknown) => {
       if (!(error instanceof Failure)) throw error;
     });
-    retained.push(...(group?.Instances ?? []).filter((it) => it.Retained).map((it) => it.ID));
+    if (group) views.set(ID, group);
   }
-  return retained;
+  return views;
 };
+
+const retainedIn = (views: Views): readonly string[] =>
+  [...views.values()].flatMap(({ Instances }) => Instances.filter((it) => it.Retained).map((it) => it.ID));
 
 const endText = ({ id, instances, retained = [] }: Ended, isPretended: boolean): string =>
   `${isPretended ? `Destroying ${id} would terminate` : `Destroy ${id} initiated:`} ${plural(instances, 'instance')}${including(retained)}`;
@@ -98,7 +109,7 @@ async function confirmEnd(
   target: Target,
   given: Given,
   ids: readonly string[],
-  { warnings, risksQuorum }: DestroyWarnings,
+  { views, warnings, risksQuorum }: DestroyWarnings & { readonly views: Views | undefined },
 ): Promise<void> {
   const warned = warnings.map((it) => `; ${it}`).join('');
   const [only = ''] = ids;
@@ -114,16 +125,16 @@ async function confirmEnd(
       await confirm(context, `this destroys ${names}${warned}`);
     return;
   }
+  const retained = async () => including(retainedIn(views ?? (await describedGroups(target, ids))));
   if (ids.length > 1 || given.words.some(isPattern)) {
     throw new Failure(
       'ConfirmationNeeded',
-      `this destroys ${names}${including(await retainedIn(target, ids))}${warned}; give --expect ${ids.length} to continue`,
+      `this destroys ${names}${await retained()}${warned}; give --expect ${ids.length} to continue`,
     );
   }
   if (given.flag('yes')) return;
-  const retained = including(await retainedIn(target, ids));
   await confirm(
     context,
-    `group "${only}" on ${target.name} and all its instances will be destroyed${retained}${warned}`,
+    `group "${only}" on ${target.name} and all its instances will be destroyed${await retained()}${warned}`,
   );
 }

@@ -1,9 +1,8 @@
-import { camelFields } from '../camel.js';
 import type { Command } from '../command.js';
 import { usage } from '../failure.js';
 import { durationOption } from '../options/duration-option.js';
 import { PRETEND, pretends } from '../options/pretend-option.js';
-import { planBelow } from '../render/plan.js';
+import { planBelow, planFields } from '../render/plan.js';
 import { confirmLargeGrowth, sendConfirmed } from '../send-confirmed.js';
 
 export const scale: Command = {
@@ -58,7 +57,7 @@ export const scale: Command = {
     const change = pretends(given) ? `; scaling to ${size} would involve:` : `, scale to ${size}`;
     return {
       text: planBelow(`${atText(id, before)}${change}`, committed, context),
-      json: { ...camelFields(committed), size: before, scaleTo: size },
+      json: { ...planFields(committed), size: before, scaleTo: size },
     };
   },
 };

@@ -1,6 +1,6 @@
 import type { Committed } from '../../app/api-types.js';
 import { plural } from '../../core/text/plural.js';
-import { camelDocument } from '../camel.js';
+import { camelFields } from '../camel.js';
 import type { CommandResult, Context } from '../command.js';
 import { oneLine } from './terminal-text.js';
 
@@ -12,6 +12,9 @@ export const withoutWarnings = ({
   const warned = new Set(Warnings.flatMap((warning) => warning.split('\n')));
   return Plan.split('\n').filter((line) => !warned.has(line));
 };
+
+/** A plan for `--json`. No option takes its `BasedOn`, so a pretended command prints what the real one does. */
+export const planFields = ({ BasedOn: _, ...plan }: Committed) => camelFields(plan);
 
 export const warningLines = (
   warnings: readonly string[],
@@ -59,7 +62,7 @@ export const plansResult = (
       ]),
     ...skippedLines(groups),
   ].join('\n'),
-  json: { groups: groups.map(camelDocument) },
+  json: { groups: groups.map(planFields) },
   changed: groups.some(({ Changed }) => Changed),
 });
 

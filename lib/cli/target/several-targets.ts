@@ -50,7 +50,9 @@ export function severalTargets(members: readonly Member[]): Target {
   const call = async (method: Method, params: Fields): Promise<unknown> => {
     if (typeof params.ID === 'string') {
       const { member, own } = await memberOf(params.ID);
-      return qualified(await member.target.call(method, { ...params, ID: own } as never), member.label);
+      const [revision] = Object.values(params.BasedOn ?? {});
+      const sent = { ...params, ID: own, ...(revision !== undefined && { BasedOn: { [own]: revision } }) };
+      return qualified(await member.target.call(method, sent as never), member.label);
     }
     if (method === 'Group.List')
       return { Groups: (await ofAll('Group.List', {})).flatMap(({ Groups }) => Groups) };

@@ -1,0 +1,51 @@
+import { HoldfastError } from '../../core/base/errors.js';
+import type { GroupRecord } from '../../core/group/group-record.js';
+import { type BasedOn, baseRevision } from '../../core/revision/based-on.js';
+import { firstOf } from '../../core/text/first-of.js';
+import { plural } from '../../core/text/plural.js';
+import type { Proposal } from './propose-commit.js';
+
+/** The user must confirm the plan in the message. Nothing was changed. A confirmed request sends `basedOn` back. */
+export class ConfirmationNeededError extends HoldfastError {
+  readonly basedOn: BasedOn;
+  constructor(message: string, basedOn: BasedOn) {
+    super('ConfirmationNeeded', message);
+    this.basedOn = basedOn;
+  }
+}
+
+export const basisOfAll = (proposals: readonly Proposal[]): BasedOn =>
+  Object.fromEntries(proposals.map(({ parsed, record }) => [parsed.spec.id, baseRevision(record)]));
+
+const MAX_LISTED = 10;
+
+const staleText = (id: string, plan: readonly string[]): string => {
+  const changed = `group "${id}" was changed after the plan was made, so nothing was done`;
+  return plan.length === 0 ? changed : `${changed}. The plan is now: ${plan.join('; ')}`;
+};
+
+const linesOf = ({ plan, destroys, question, caution }: Proposal): readonly string[] => [
+  ...plan.split('\n'),
+  ...(destroys > 0 ? [`that terminates ${plural(destroys, 'instance')} at once`] : []),
+  ...[question, caution].flatMap((line) => (line === undefined || plan.includes(line) ? [] : line)),
+];
+
+/** @throws {ConfirmationNeededError} with the new plans, unless each group has the revision that the user's plan was made for. */
+export const requirePlanned = (basedOn: BasedOn | undefined, proposals: readonly Proposal[]): void => {
+  if (basedOn === undefined) return;
+  const stale = proposals
+    .filter(({ parsed, record }) => basedOn[parsed.spec.id] !== baseRevision(record))
+    .map((proposal) => staleText(proposal.parsed.spec.id, linesOf(proposal)));
+  if (stale.length > 0) throw new ConfirmationNeededError(firstOf(stale, MAX_LISTED), basisOfAll(proposals));
+};
+
+/** The same for a command that is not a commit. `plan` has the lines of its new plan, if the control plane makes it. */
+export const requirePlannedGroup = (
+  basedOn: BasedOn | undefined,
+  record: GroupRecord,
+  plan: readonly string[] = [],
+): void => {
+  const revision = baseRevision(record);
+  if (basedOn === undefined || basedOn[record.id] === revision) return;
+  throw new ConfirmationNeededError(staleText(record.id, plan), { [record.id]: revision });
+};
