@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterReport, SurvivorView } from '../../lib/app/views/cluster-report.js';
-import { groupLine, groupView, instanceView } from './views.js';
+import { blocked, groupLine, groupView, instanceView } from './views.js';
 import { type Answers, ApiError, documentOf, type Given, run, widest } from './world.js';
 
 const LOST: ClusterReport = {
@@ -183,6 +183,7 @@ describe('clusters in other commands', () => {
       ID: 'managers',
       Instances: [instanceView({ Leader: true }), instanceView({ ID: 'i-2' })],
       QuorumLost: '1 of 3 managers can be reached',
+      State: blocked('managers', { name: 'quorum lost', why: '1 of 3 managers can be reached' }),
     });
     const ran = await run('group describe managers', { answers: { 'Group.DescribeGroup': () => view } });
     expect(ran.out).toMatch(/HEALTH {3}ROLE {4}HASH/);
@@ -193,7 +194,10 @@ describe('clusters in other commands', () => {
   });
 
   it('show in group ls that their quorum is lost', async () => {
-    const line = groupLine({ Converged: false, QuorumLost: true });
+    const line = groupLine({
+      Converged: false,
+      State: blocked('web', { name: 'quorum lost', why: 'no majority answers' }),
+    });
     const ran = await run('group ls', { answers: { 'Group.List': () => ({ Groups: [line] }) } });
     expect(ran.out).toContain('quorum lost (blocked)');
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { BackupView } from '../../lib/app/api-types.js';
-import { groupView } from './views.js';
+import { blocked, groupView } from './views.js';
 import { type Answers, ApiError, documentOf, run } from './world.js';
 
 const URL = 's3://shop-backups/holdfast/prod/kv/20261122T060000Z.0a.db';
@@ -116,7 +116,11 @@ describe('holdfast flavor restore', () => {
 
 describe('holdfast group describe', () => {
   it('shows the alarm of a cluster that is converged', async () => {
-    const view = groupView({ ID: 'kv', Converged: true, ClusterAlarm: 'etcd has the alarm NOSPACE' });
+    const view = groupView({
+      ID: 'kv',
+      Converged: true,
+      State: blocked('kv', { name: 'cluster alarm', why: 'etcd has the alarm NOSPACE' }),
+    });
     const ran = await run('group describe kv', { answers: { 'Group.DescribeGroup': () => view } });
     expect(ran.out).toContain('Cluster alarm:\n  etcd has the alarm NOSPACE');
   });

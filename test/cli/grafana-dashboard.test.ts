@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { prometheusText, type Scraped } from '../../lib/cli/render/prometheus.js';
 import { testFolder } from '../support/test-folder.js';
-import { groupLine } from './views.js';
+import { blocked, counts, groupLine, state } from './views.js';
 
 /** Debian's package `prometheus`; another one is named by `PROMETHEUS` in the environment. */
 const PROMETHEUS = process.env.PROMETHEUS ?? '/usr/bin/prometheus';
@@ -28,6 +28,8 @@ const FLEET: readonly Scraped[] = [
         UpToDate: 2,
         Converged: false,
         Rollout: 'running',
+        State: state('updating', 'progressing'),
+        Counts: counts(6, { Healthy: 4, UpToDate: 2 }),
       }),
       groupLine({
         ID: 'db',
@@ -38,6 +40,8 @@ const FLEET: readonly Scraped[] = [
         Converged: false,
         Divergence: 2,
         QuorumLost: true,
+        State: blocked('db', { name: 'quorum lost', why: 'no majority answers' }),
+        Counts: counts(3, { Healthy: 1 }),
       }),
       groupLine({
         ID: 'api',
@@ -48,6 +52,11 @@ const FLEET: readonly Scraped[] = [
         Frozen: true,
         BreakerOpen: true,
         Rollout: 'paused',
+        State: blocked(
+          'api',
+          { name: 'breaker open', why: 'too many failures' },
+          { name: 'rollout failed', why: 'it is paused' },
+        ),
       }),
       groupLine({
         ID: 'old',
@@ -56,6 +65,7 @@ const FLEET: readonly Scraped[] = [
         Healthy: 1,
         UpToDate: 1,
         Watch: 'free',
+        State: state('unwatched', 'inactive'),
         Converged: false,
         NotObservedSince: '2026-11-22T12:00:00Z',
       }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupView, RolloutView } from '../../lib/app/api-types.js';
-import { groupView, instanceView, rolloutView } from './views.js';
+import { blocked, counts, groupView, instanceView, rolloutView, state } from './views.js';
 import { documentOf, run } from './world.js';
 
 /** Answers with one view after the other, then with the last for ever. */
@@ -17,7 +17,12 @@ const oneByOne = (views: readonly GroupView[]) => {
 };
 
 const updating = (more: Partial<RolloutView>, group: Partial<GroupView> = {}) =>
-  groupView({ Converged: false, Rollout: rolloutView(more), ...group });
+  groupView({
+    Converged: false,
+    State: state('updating', 'progressing'),
+    Rollout: rolloutView(more),
+    ...group,
+  });
 
 const done = groupView({ Rollout: rolloutView({ Status: 'succeeded', Replaced: 3 }) });
 
@@ -31,6 +36,7 @@ describe('holdfast group wait during a rollout', () => {
           instanceView({ ID: 'i-2', Health: 'unknown', Proving: true }),
           instanceView({ ID: 'i-3', UpToDate: false, Bucket: 'leaving' }),
         ],
+        Counts: counts(3, { Leaving: 1, Launching: 2 }),
         OpenOrders: [
           { Kind: 'drain', Reason: 'outdated', Since: '2026-11-22T11:59:00Z', Instance: 'i-3' },
           { Kind: 'launch', Reason: '2 missing', Since: '2026-11-22T11:59:00Z', Count: 2 },
@@ -106,7 +112,10 @@ describe('holdfast group wait during a rollout', () => {
   });
 
   it('keeps waiting for an approval, says how to give it, and times out with 4', async () => {
-    const waiting = updating({ Status: 'paused', AwaitsApproval: true, Phase: 'checkpoint' });
+    const waiting = updating(
+      { Status: 'paused', AwaitsApproval: true, Phase: 'checkpoint' },
+      { State: blocked('web', { name: 'awaiting approval', why: 'the rollout is at a checkpoint' }) },
+    );
     const ran = await run('group wait web', { answers: oneByOne([waiting, done]) });
     expect(ran.exitCode).toBe(0);
     expect(ran.err).toMatch(

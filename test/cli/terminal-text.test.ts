@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { groupView, instanceView } from './views.js';
+import { groupView, instanceView, reasons } from './views.js';
 import { ApiError, documentOf, run } from './world.js';
 
 /** Clears the screen, turns the text around, forges a line, colours what follows, writes over the line. */
@@ -22,7 +22,7 @@ describe('user-supplied text in a terminal', () => {
   it('has its control characters escaped in reasons and errors', async () => {
     const answers = {
       'Group.DescribeGroup': () =>
-        groupView({ Instances: [instanceView()], Converged: false, Reasons: [EVIL] }),
+        groupView({ Instances: [instanceView()], Converged: false, ...reasons(['other', EVIL]) }),
     };
     const described = await run('group describe web', { answers, columns: 200, tty: true });
     expect(described.out).toContain(SHOWN);

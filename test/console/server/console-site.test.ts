@@ -7,7 +7,7 @@ import { Failure } from '../../../lib/cli/failure.js';
 import { type ConsoleSite, consoleSite } from '../../../lib/console/console-site.js';
 import { ACT_PATH, type Message, STREAM_PATH, TOKEN_HEADER } from '../../../lib/console/protocol.js';
 import { type Served, serve } from '../../../lib/local/serve.js';
-import { groupLine, groupView } from '../../cli/views.js';
+import { counts, groupLine, groupView } from '../../cli/views.js';
 import { aTarget, type TestTarget } from './a-target.js';
 
 let page: string;
@@ -38,7 +38,7 @@ const start = async (key?: string): Promise<World> => {
   const target = aTarget({
     'Group.List': () => {
       if (world.broken) throw new Failure('Unreachable', 'no answer');
-      return { Groups: [groupLine({ Healthy: world.healthy })] };
+      return { Groups: [groupLine({ Counts: counts(3, { Healthy: world.healthy }) })] };
     },
     'Group.Evacuations': () => ({ Evacuations: [] }),
     'Group.DescribeGroup': () => groupView(),

@@ -1,14 +1,22 @@
 import { expect, it } from 'vitest';
 import { groupLister } from '../../../lib/console/list-groups.js';
-import { groupLine } from '../../cli/views.js';
+import { blocked, groupLine } from '../../cli/views.js';
 import { documentOf, run } from '../../cli/world.js';
 import { aTarget } from './a-target.js';
 
 it('lists what `holdfast status` lists, in its order and with its commands', async () => {
   const Groups = [
-    groupLine({ ID: 'a', Converged: false, Rollout: 'failed' }),
+    groupLine({
+      ID: 'a',
+      Converged: false,
+      State: blocked('a', { name: 'rollout failed', why: 'it has failed', canRollBack: true }),
+    }),
     groupLine({ ID: 'b' }),
-    groupLine({ ID: 'c', Converged: false, QuorumLost: true }),
+    groupLine({
+      ID: 'c',
+      Converged: false,
+      State: blocked('c', { name: 'quorum lost', why: 'no majority answers' }),
+    }),
     groupLine({ ID: 'd', Frozen: true }),
   ];
   const time = '2026-11-22T12:00:00.000Z';
