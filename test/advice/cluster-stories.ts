@@ -212,9 +212,10 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
       allow();
       await world.loseTable();
       await world.commit(spec);
-      return { edit: { 'Instance.Properties.Volumes': { fresh: data } }, mayLoseData: () => true };
+      const edit = { 'Instance.Properties.Volumes': { fresh: data }, Abandon: [`volume data at ${Mount}`] };
+      return { edit, mayLoseData: () => true };
     },
-    shows: /rename "data", so that the members get new volumes/,
+    shows: /rename "data", so that the members get new volumes, and add the "Abandon"/,
     omits: /start i-|flavor recover/,
     steps: ['edit Instance.Properties.Volumes'],
   })),

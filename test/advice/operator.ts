@@ -140,14 +140,12 @@ const take = async (
     types: [],
     replies: (question) =>
       question.includes('[y/N]') ? 'y' : question.includes('Type the name') ? group : '',
-    edits: (text) =>
-      value === undefined
-        ? text
-        : withKey(
-            removed === undefined ? text : withKey(text, `Instance.Properties.${removed}`, undefined),
-            target,
-            value,
-          ),
+    edits: (text) => {
+      if (value === undefined) return text;
+      const rest = removed === undefined ? text : withKey(text, `Instance.Properties.${removed}`, undefined);
+      const edited = withKey(rest, target, value);
+      return step.does.includes('"Abandon"') ? withKey(edited, 'Abandon', remedies.edit?.Abandon) : edited;
+    },
   });
   expect(exitCode, `${command}: ${err}`).toBe(0);
   if (kind === 'command' && remedies.afterwards !== undefined) {

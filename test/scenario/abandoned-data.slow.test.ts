@@ -1,227 +1,275 @@
-/** Edits after which a pet runs without its data (docs/internals/protocol/rollouts.md#edits-that-leave-data-behind). */
+/** Edits that give data up (docs/internals/protocol/rollouts.md#edits-that-leave-data-behind). */
 
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
-import type { Json } from '../../lib/core/base/json.js';
+import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario/scenario.js';
-import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
+import {
+  abandoning,
+  answerOf,
+  attachedNames,
+  deploy,
+  destroy,
+  ETCD_VOLUME,
+  entriesIn,
+  type Fields,
+  ID,
+  members,
+  OPTIONS,
+  planAnswer,
+  uploadAnswer,
+  volume,
+  withKeys,
+} from '../support/scenario/scenario-losses.js';
+import { PET_ADDRESSES } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
-import type { ApiError, World } from '../support/world.js';
+import type { World } from '../support/world.js';
 
-const ID = 'jenkins';
-const OPTIONS = { alone: true, models: true };
-
-type Fields = Readonly<Record<string, Json>>;
-
-const volume = (Mount: string, Ebs: Fields = {}) => ({ Mount, Ebs: { VolumeSize: 10, ...Ebs } });
 const HOME = { home: volume('/srv/home') };
 const MOVED = { home: volume('/srv/other') };
 const RENAMED = { other: volume('/srv/home') };
 const BOTH = { ...HOME, cache: volume('/srv/cache') };
-const SAFE = { Protect: true };
+const NESTED = { ...HOME, wal: volume('/srv/home/wal') };
+const HOME_ENTRY = 'volume home at /srv/home';
+const BAD = { ImageId: 'ami-0bad' };
 
-const group = (Volumes: Fields | undefined, properties: Fields = {}, names = ['a']) =>
-  pets(ID, names, { instance: Volumes ? { Volumes } : {}, properties });
+const pet = (volumes: Fields | undefined, names = ['a'], run: Fields = {}) =>
+  members('vanilla', { volumes, names, run });
 
-const deploy = async (world: World, spec: SpecDocument) => {
-  await world.commit(spec, { Confirm: true });
-  await world.settle(ID, 1_800);
+const backups = (Keep: number, Every = '6h', run: Fields = {}) =>
+  members('etcd', { run, properties: { Backup: { Every, Keep, Bucket: 'backups' } } });
+
+const story = (title: string, play: (world: World) => Promise<void>) => scenario(title, play, OPTIONS);
+
+const neededFor = async (world: World, spec: SpecDocument) => {
+  const answer = await planAnswer(world, spec);
+  return answer === 'accepted' ? answer : entriesIn(answer).join(', ') || answer;
 };
 
-const needsConfirm = (world: World, spec: SpecDocument, AskToGrow: boolean): Promise<boolean> =>
-  world.api('Group.CommitGroups', { Specs: [spec], AskToGrow }).then(
-    () => false,
-    (error: ApiError) => Object(error.data).name === 'ConfirmationNeeded' || Promise.reject(error),
-  );
+const planOf = async (world: World, spec: SpecDocument) =>
+  (await world.api('Group.CommitGroup', { Spec: await abandoning(world, spec), Pretend: true })).Plan;
 
-/** What the plan says, and whether a terminal and a script can commit it. */
-const verdict = async (world: World, Spec: SpecDocument): Promise<string> => {
-  const { Plan, Warnings } = await world.api('Group.CommitGroup', { Spec, Pretend: true });
-  const warns = /will not have its data|will be empty/.test([Plan, ...Warnings].join());
-  const terminal = await needsConfirm(world, Spec, true);
-  const script = terminal && (await needsConfirm(world, Spec, false));
-  const consent = script ? 'needs consent' : terminal ? 'a terminal asks' : 'passes';
-  return `${warns ? 'warns' : 'silent'}, ${consent}${Plan.includes('delete-volume') ? ', offers deletion' : ''}`;
+const restoredAs = (world: World, name: string) => {
+  const inUse = world.cloud.ec2.volumes().find(({ state }) => state === 'in-use');
+  return { [name]: volume('/srv/home', { SnapshotId: world.others.snapshotVolume(inUse?.id ?? '') }) };
 };
 
-const edit = (
-  title: string,
-  [first, next]: readonly [SpecDocument, SpecDocument],
-  expected: string,
-  meanwhile?: (world: World) => unknown,
-) =>
-  scenario(
-    `${title}: ${expected}`,
-    async (world) => {
-      await deploy(world, first);
-      await meanwhile?.(world);
-      expect(await verdict(world, next)).toBe(expected);
-    },
-    OPTIONS,
-  );
+describe('an edit of pets with a volume', () => {
+  story('needs an entry for each loss, and none if all data stays in use', async (world) => {
+    await deploy(world, pet(HOME, ['a', 'b']));
+    const needed = (volumes: Fields | undefined, names = ['a', 'b']) => neededFor(world, pet(volumes, names));
+    for (const volumes of [undefined, MOVED, RENAMED, restoredAs(world, 'restored')])
+      expect(await needed(volumes)).toBe(HOME_ENTRY);
+    expect(await needed(NESTED)).toBe('files under /srv/home/wal');
+    expect(await needed(HOME, ['a', 'c'])).toBe('pet b');
+    expect(await needed(RENAMED, ['a', 'c'])).toBe(`${HOME_ENTRY}, pet b`);
+    expect(await needed(BOTH)).toBe('accepted');
+    expect(await needed({ ...HOME, above: volume('/srv') })).toBe('accepted');
+    expect(await needed(HOME, ['a'])).toBe('accepted');
+    expect(await needed(HOME, ['a', 'b', 'c'])).toBe('accepted');
+  });
 
-const [ASKS, CONSENT] = ['warns, a terminal asks', 'warns, needs consent'];
+  story('is refused alike in every interface, whatever Confirm and Allow say', async (world) => {
+    const send = stackResource(world, 'Shop/Db', pet(HOME), { Wait: 'true' });
+    await send('Create');
+    const Spec = withKeys(pet(MOVED), { Allow: ['shrink', 'overwrite'] });
+    const answers = [
+      await planAnswer(world, Spec),
+      await answerOf(world.api('Group.CommitGroup', { Spec, Confirm: true, AskToGrow: true })),
+      await answerOf(world.api('Group.CommitGroups', { Specs: [Spec], OnlyChanged: true, Strict: true })),
+      await answerOf(world.api('Group.CommitGroups', { Specs: [Spec], Confirm: true, IfRevision: 1 })),
+      await uploadAnswer(world, Spec),
+      (await send('Update', { spec: Spec })).Reason ?? '',
+    ];
+    for (const answer of answers)
+      expect(answer).toMatch(
+        /will not have its data.*group inspect db.*add "Abandon": \["volume home at .* to its /,
+      );
+    expect((await world.record(ID)).revision).toBe(1);
+  });
 
-describe('an edit of a pet with a volume', () => {
-  const untag = (world: World) => {
-    for (const { id } of world.cloud.ec2.volumes()) world.others.tagVolume(id, {});
-  };
-  const swapped = { home: volume('/srv/cache'), cache: volume('/srv/home') };
+  story('is accepted with its entry, and the plan says where the data stays', async (world) => {
+    await deploy(world, pet(HOME));
+    expect(await planOf(world, pet(MOVED))).toContain(
+      '/srv/home will not have its data on a: the data stays on the volume "home", which moves to /srv/other',
+    );
+    expect(await planOf(world, pet(HOME, ['b']))).toContain('on b: the data stays on the volume "home" of a');
+    const plan = await planOf(world, pet(RENAMED));
+    expect(plan).toContain('1 volume stays with the data');
+    expect(plan).not.toContain('delete-volume');
+    expect(await uploadAnswer(world, withKeys(pet(RENAMED), { Abandon: [HOME_ENTRY] }))).toBe('committed');
+    await world.settle(ID);
+    expect(attachedNames(world)).toEqual(['other']);
+  });
 
-  edit('removes it', [group(HOME), group(undefined)], ASKS);
-  edit('removes it under Protect', [group(HOME, SAFE), group(undefined, SAFE)], CONSENT);
-  edit('moves its mount under Protect', [group(HOME, SAFE), group(MOVED, SAFE)], CONSENT);
-  edit('moves its mount and lifts Protect', [group(HOME, SAFE), group(MOVED)], ASKS);
-  edit('swaps two mounts under Protect', [group(BOTH, SAFE), group(swapped, SAFE)], CONSENT);
-  edit('renames it', [group(HOME), group(RENAMED)], CONSENT);
-  edit('adds another', [group(HOME, SAFE), group(BOTH, SAFE)], 'silent, passes');
-  edit('exchanges a logical ID', [group(HOME, {}, ['a', 'b']), group(HOME, {}, ['a', 'c'])], ASKS);
-  edit('only shrinks', [group(HOME, {}, ['a', 'b']), group(HOME)], 'silent, passes, offers deletion');
-  edit('removes an untagged one under Protect', [group(HOME, SAFE), group(undefined, SAFE)], CONSENT, untag);
-  edit('renames an untagged one', [group(HOME), group(RENAMED)], ASKS, untag);
-  edit('moves the mount of an unwatched group', [group(HOME), group(MOVED)], ASKS, async (world) => {
+  story('needs its entry if the volume has lost its tags, or the group is unwatched', async (world) => {
+    await deploy(world, pet(HOME));
     await world.api('Group.FreeGroup', { ID });
     await world.advance(360);
+    expect(await neededFor(world, pet(MOVED))).toBe(HOME_ENTRY);
+    expect(await neededFor(world, withKeys(pet(undefined), { Allocation: { Size: 1 } }))).toBe(HOME_ENTRY);
+    await deploy(world, pet(HOME));
+    for (const { id } of world.cloud.ec2.volumes()) world.others.tagVolume(id, {});
+    expect(await neededFor(world, pet(undefined))).toBe(HOME_ENTRY);
   });
-  edit(
-    'returns to its earlier name under Protect',
-    [group(HOME, SAFE), group(HOME, SAFE)],
-    CONSENT,
-    (world) => deploy(world, group(RENAMED, SAFE)),
-  );
-  edit(
-    'takes back an edit that never rolled',
-    [group(HOME, SAFE), group(HOME, SAFE)],
-    'silent, passes',
-    async (world) => {
-      await world.api('Group.Freeze', { ID, Reason: 'wait' });
-      await world.commit(group(MOVED, SAFE), { Confirm: true });
-    },
-  );
 
-  const etcd = (names: readonly string[]) =>
-    pets(ID, names, { plugin: 'etcd', instance: { Volumes: { data: volume('/var/lib/etcd') } } });
-  edit(
-    'exchanges a member of a cluster, which refills it',
-    [etcd(PET_ADDRESSES), etcd(['10.0.1.23', ...PET_ADDRESSES.slice(1)])],
-    'silent, passes, offers deletion',
-  );
+  story('needs no entry after a destroy', async (world) => {
+    await deploy(world, pet(HOME));
+    await destroy(world);
+    expect(await neededFor(world, pet(RENAMED))).toBe('accepted');
+  });
 
-  scenario(
-    'names the mount, the pet and the volume that has the data',
-    async (world) => {
-      await deploy(world, group(HOME));
-      const warnings = async (Spec: SpecDocument) =>
-        (await world.api('Group.CommitGroup', { Spec, Pretend: true })).Warnings;
-      expect(await warnings(group(MOVED))).toContain(
-        '/srv/home will not have its data on a: the data stays on the volume "home", which moves to /srv/other',
-      );
-      expect(await warnings(group(HOME, {}, ['b']))).toContain(
-        '/srv/home will not have its data on b: the data stays on the volume "home" of a',
-      );
-    },
-    OPTIONS,
-  );
-
-  scenario(
-    'is a restore only with a snapshot that it introduces',
-    async (world) => {
-      await deploy(world, group(HOME));
-      const SnapshotId = world.others.snapshotVolume(world.cloud.ec2.volumes()[0]?.id ?? '');
-      await world.advance(600);
-      const restored = volume('/srv/home', { SnapshotId });
-      expect(await verdict(world, group({ restored }, {}, ['b']))).toMatch(/^silent, passes/);
-      await world.settle(ID, 1_800);
-      for (const next of [group({ restored }, {}, ['c']), group({ again: restored }, {}, ['b'])])
-        expect(await needsConfirm(world, next, true)).toBe(true);
-    },
-    OPTIONS,
-  );
-
-  scenario(
-    'is refused as an upload only under Protect and without Allow',
-    async (world) => {
-      const revisions: number[] = [];
-      for (const spec of [
-        group(BOTH),
-        group(HOME, SAFE),
-        group(MOVED, SAFE),
-        group(MOVED, { ...SAFE, Allow: ['shrink'] }),
-      ]) {
-        await world.upload('groups/jenkins.json', JSON.stringify(spec));
-        await world.advance(240);
-        revisions.push((await world.record(ID)).revision);
-      }
-      expect(revisions).toEqual([1, 2, 2, 3]);
-    },
-    OPTIONS,
-  );
-
-  scenario(
-    'is rolled back without a question under Protect',
-    async (world) => {
-      for (const volumes of [HOME, BOTH]) await deploy(world, group(volumes, SAFE));
-      expect((await world.api('Group.Rollback', { ID })).Warnings).toEqual([]);
-    },
-    OPTIONS,
-  );
+  story('needs none for a member that its peers refill, unless all are exchanged', async (world) => {
+    const etcd = (names: readonly string[]) => members('etcd', { names, volumes: ETCD_VOLUME });
+    await deploy(world, etcd(PET_ADDRESSES));
+    expect(await neededFor(world, etcd(['10.0.1.23', ...PET_ADDRESSES.slice(1)]))).toBe('accepted');
+    expect(await neededFor(world, etcd(['10.0.1.23', '10.0.1.24', '10.0.1.25']))).toBe(
+      'pet 10.0.1.20, pet 10.0.1.21, pet 10.0.1.22',
+    );
+  });
 });
 
-describe("a stack's deployment", () => {
-  const added = group(BOTH, SAFE);
-  const first = group(HOME, SAFE);
-  for (const [title, requests] of [
-    [
-      'that reverts an added volume is refused under Protect',
-      [
-        [added, 'SUCCESS'],
-        [first, 'FAILED'],
-      ],
-    ],
-    [
-      'that adds a volume is rolled back under Protect',
-      [
-        [added, 'SUCCESS'],
-        [first, 'SUCCESS', true],
-      ],
-    ],
-    [
-      'that moves a mount is refused under Protect, and rolled back',
-      [
-        [group(MOVED, SAFE), 'FAILED'],
-        [first, 'SUCCESS', true],
-      ],
-    ],
-    [
-      'that allows a moved mount is rolled back',
-      [
-        [group(MOVED, { ...SAFE, Allow: ['shrink'] }), 'SUCCESS'],
-        [first, 'SUCCESS', true],
-      ],
-    ],
-    [
-      'without Protect continues',
-      [
-        [group(MOVED), 'SUCCESS'],
-        [group(MOVED, {}, ['b']), 'SUCCESS'],
-      ],
-    ],
-  ] as const)
-    scenario(
-      title,
-      async (world) => {
-        const send = stackResource(world, 'Shop/Jenkins', first, { Wait: 'true' });
-        await send('Create');
-        const { configHash } = await world.record(ID);
-        for (const [spec, Status, rollsBack = false] of requests) {
-          const Reason = Status === 'FAILED' && {
-            Reason: expect.stringMatching(/protected.*will not have its data.*"Allow".* in its properties$/),
-          };
-          expect(await send('Update', { spec, rollsBack })).toMatchObject({ Status, ...Reason });
-          // A stack's rollback also succeeds if it cannot restore the group.
-          if (rollsBack) expect((await world.record(ID)).configHash).toBe(configHash);
-        }
-      },
-      OPTIONS,
+describe('an entry that stays in a file', () => {
+  story('hinders no everyday command, and allows no later loss', async (world) => {
+    await deploy(world, pet(HOME));
+    const renamed = await deploy(world, pet(RENAMED));
+    expect((await world.commit(renamed)).Changed).toBe(false);
+    await world.api('Group.Restart', { ID, Confirm: true });
+    await world.settle(ID);
+    const left = { Abandon: [HOME_ENTRY] };
+    expect(await neededFor(world, withKeys(pet({ typo: volume('/srv/home') }), left))).toBe(
+      'volume other at /srv/home',
     );
+    expect(await neededFor(world, pet(HOME))).toBe('volume other at /srv/home');
+    const back = withKeys(pet(HOME), { Abandon: [HOME_ENTRY, 'volume other at /srv/home'] });
+    expect(await planAnswer(world, back)).toContain(`still declares "${HOME_ENTRY}"`);
+  });
+
+  story('is refused while the document declares its data', async (world) => {
+    const etcd = withKeys(members('etcd', { volumes: ETCD_VOLUME }), {
+      Backup: { Every: '6h', Keep: 28, Bucket: 'backups' },
+    });
+    const leader = members('cluster', { flavor: { ...COMMANDS, Quorum: 'leader' } });
+    for (const [spec, entry] of [
+      [etcd, 'volume data at /var/lib/etcd'],
+      [etcd, 'volume data'],
+      [etcd, 'pet 10.0.1.20'],
+      [etcd, 'files under /var/lib/etcd/wal'],
+      [etcd, '28 backups every 360m'],
+      [leader, 'quorum leader'],
+    ] as const)
+      expect(await planAnswer(world, withKeys(spec, { Abandon: [entry] }))).toContain(
+        `the document still declares "${entry}"`,
+      );
+  });
+});
+
+describe('a restore', () => {
+  story('is not undone by an older file, or by a rollback without its question', async (world) => {
+    await deploy(world, pet(HOME));
+    const first = await deploy(world, pet(restoredAs(world, 'second')));
+    await deploy(world, pet(restoredAs(world, 'third')));
+    expect(await neededFor(world, first)).toBe('volume third at /srv/home');
+    expect(await neededFor(world, pet(HOME))).toBe('volume third at /srv/home');
+    expect(await answerOf(world.api('Group.Rollback', { ID }))).toMatch(
+      /^ConfirmationNeeded: .*data stays on the volume "third"/,
+    );
+    expect((await world.api('Group.Rollback', { ID, Confirm: true })).Plan).not.toContain('delete-volume');
+    await world.settle(ID);
+    expect(attachedNames(world)).toEqual(['second']);
+  });
+
+  story('is refused under the name of an earlier volume, also after a destroy', async (world) => {
+    await deploy(world, pet(HOME));
+    const restored = await deploy(world, pet(restoredAs(world, 'second')));
+    const again = await abandoning(world, pet(restoredAs(world, 'home')));
+    expect(await planAnswer(world, again)).toMatch(
+      /would restore nothing, because .* still has vol-\w+ as "home"/,
+    );
+    const nextDrill = pet(restoredAs(world, 'second'));
+    await destroy(world);
+    expect(await planAnswer(world, nextDrill)).toContain('would restore nothing');
+    expect(await planAnswer(world, restored)).toBe('accepted');
+  });
+
+  story("outlasts the table's loss: only a file with its volume adopts the pet", async (world) => {
+    await deploy(world, pet(HOME));
+    const restored = await deploy(world, pet(restoredAs(world, 'second')));
+    await world.loseTable();
+    for (const older of [pet(HOME), pet(undefined)])
+      expect(await neededFor(world, older)).toBe('volume second');
+    await world.commit(restored);
+    await world.settle(ID);
+    expect(attachedNames(world)).toEqual(['second']);
+  });
+});
+
+describe('a release that has not converged', () => {
+  const release = async (world: World, spec: SpecDocument) => {
+    await world.commit(await abandoning(world, spec));
+    await world.advance(240);
+  };
+  const failing = (volumes: Fields, names = ['a']) =>
+    members('vanilla', { volumes, names, run: BAD, flavor: { HealthCheck: { TCP: { Port: 80 } } } });
+
+  story('is reverted without an entry, unless the revert has a loss of its own', async (world) => {
+    await deploy(world, pet(HOME, ['a', 'b']));
+    await release(world, failing(BOTH, ['a', 'b']));
+    expect(await neededFor(world, pet(HOME, ['a', 'c']))).toContain('pet b');
+    expect(await answerOf(world.api('Group.Rollback', { ID, Pretend: true }))).toBe('accepted');
+    await world.commit(pet(HOME, ['a', 'b']));
+    await world.settle(ID);
+    expect(attachedNames(world)).toEqual(['home', 'home']);
+  });
+
+  story('is rolled back without a question after a failed restore', async (world) => {
+    await deploy(world, pet(HOME));
+    await release(world, failing(restoredAs(world, 'restored')));
+    await world.api('Group.Rollback', { ID });
+    await world.settle(ID);
+    expect(attachedNames(world)).toEqual(['home']);
+  });
+
+  story('is reverted to its former Backup.Keep, but not below it', async (world) => {
+    await deploy(world, backups(14));
+    await release(world, backups(28, '6h', BAD));
+    expect(await neededFor(world, backups(2))).toBe('28 backups every 360m');
+    expect(await neededFor(world, backups(14))).toBe('accepted');
+  });
+});
+
+story(
+  "a stack's rollback returns to the former volumes, although the release has converged",
+  async (world) => {
+    const first = withKeys(pet(HOME), { Protect: true });
+    const send = stackResource(world, 'Shop/Db', first, { Wait: 'true' });
+    await send('Create');
+    for (const next of [pet(BOTH), withKeys(pet(RENAMED), { Abandon: [HOME_ENTRY] })]) {
+      expect((await send('Update', { spec: withKeys(next, { Protect: true }) })).Status).toBe('SUCCESS');
+      expect((await send('Update', { spec: first, rollsBack: true })).Status).toBe('SUCCESS');
+      await world.settle(ID);
+      expect(attachedNames(world)).toEqual(['home']);
+    }
+  },
+);
+
+story('backups need an entry if fewer are kept, or they cover a shorter time', async (world) => {
+  await deploy(world, backups(14, '1d'));
+  for (const fewer of [backups(2, '1d'), backups(14, '1h')])
+    expect(await neededFor(world, fewer)).toBe('14 backups every 1440m');
+  expect(await neededFor(world, backups(336, '1h'))).toBe('accepted');
+  await destroy(world);
+  expect(await neededFor(world, backups(2, '1d'))).toBe('14 backups every 1440m');
+  const other = members('zookeeper', { properties: { Backup: { Every: '1d', Keep: 2, Bucket: 'backups' } } });
+  expect(await neededFor(world, other)).toBe('accepted');
+});
+
+story('a cluster needs an entry to drop its kind of quorum, and none to get one', async (world) => {
+  const own = (Quorum: string) => members('cluster', { flavor: { ...COMMANDS, Quorum } });
+  await deploy(world, own('majority'));
+  await world.commit(own('shards'));
+  expect(await neededFor(world, own('majority'))).toBe('quorum shards');
+  await world.commit(withKeys(own('leader'), { Abandon: ['quorum shards'] }));
+  expect(await neededFor(world, own('majority'))).toBe('quorum leader');
+  await deploy(world, own('majority'));
 });

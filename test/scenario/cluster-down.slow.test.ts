@@ -5,6 +5,7 @@ import { ID, onNodes, start } from '../advice/story.js';
 import { scriptedNodes } from '../support/leader-group.js';
 import { POSTGRES_KEYS } from '../support/postgres-group.js';
 import { scenario } from '../support/scenario/scenario.js';
+import { abandoning } from '../support/scenario/scenario-losses.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
@@ -255,7 +256,7 @@ describe('a release that takes the quorum', () => {
     count = 2,
     die = world.software().kill,
   ) => {
-    await world.commit(spec, { Confirm: true });
+    await world.commit(await abandoning(world, spec), { Confirm: true });
     const released = () =>
       world
         .members(ID)

@@ -2,6 +2,7 @@ import { describe, expect } from 'vitest';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { releasedCode } from '../support/released.js';
 import { scenario } from '../support/scenario/scenario.js';
+import { abandoning } from '../support/scenario/scenario-losses.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
@@ -20,7 +21,7 @@ const group = (id: string, addresses: readonly string[], SnapshotId?: string, na
 
 /** Commits a group and waits for it. @returns the response as text. */
 const committed = async (world: World, ...spec: Parameters<typeof group>) => {
-  const answer = await world.commit(group(...spec), { Confirm: true });
+  const answer = await world.commit(await abandoning(world, group(...spec)), { Confirm: true });
   await world.settle(spec[0], 3_600);
   return JSON.stringify(answer);
 };

@@ -2,6 +2,7 @@ import { CreateVolumeCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
 import type { Json } from '../../lib/core/base/json.js';
 import { scenario } from '../support/scenario/scenario.js';
+import { abandoning } from '../support/scenario/scenario-losses.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
@@ -37,7 +38,7 @@ describe('the plan of a commit', () => {
       expect(await planOf(world, db({ VolumeSize: 4000 }))).toContain(
         'Enlarging 3 volumes "data" from 200 to 4000 GiB, which cannot be undone: about $960.00 a month instead of $48.00',
       );
-      const renamed = await planOf(world, db({ VolumeSize: 200 }, 'other'));
+      const renamed = await planOf(world, await abandoning(world, db({ VolumeSize: 200 }, 'other')));
       expect(renamed).toContain('3 volumes stay with the data, for about $48.00');
       expect(renamed).not.toContain('peers');
       await expect(world.commit(db({ VolumeSize: 20 }))).rejects.toThrow(/only grow$/m);

@@ -95,7 +95,8 @@ describe('an image that maps the device of a volume', () => {
     'is judged by the letter that a renamed volume has',
     async (world) => {
       await settled(world);
-      const renamed = (run: Fields) => db(run, { instance: volume('restored') });
+      const properties = { Abandon: ['volume data at /data'] };
+      const renamed = (run: Fields) => db(run, { instance: volume('restored'), properties });
       await expect(world.commit(renamed({ ImageId: 'ami-0aa2' }), { Confirm: true })).rejects.toThrow(
         'maps /dev/sdo',
       );

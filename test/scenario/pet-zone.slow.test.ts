@@ -1,6 +1,7 @@
 import { describe, expect } from 'vitest';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { abandoning } from '../support/scenario/scenario-losses.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 
 const pet = (logicalId: string, Subnets: string[], name: string, Ebs = {}) =>
@@ -24,7 +25,7 @@ describe('a protected pet is restored from a snapshot by one commit', () => {
       const [old] = world.cloud.ec2.volumes();
       const SnapshotId = world.cloud.ec2.others.snapshotVolume(old?.id ?? '');
 
-      await world.commit(pet(logicalId, [...subnets], 'restored', { SnapshotId }));
+      await world.commit(await abandoning(world, pet(logicalId, [...subnets], 'restored', { SnapshotId })));
       await world.settle('ci');
 
       const { Volumes } = await world.api('Volume.List', { ID: 'ci' });

@@ -1,5 +1,6 @@
 import { describe, expect } from 'vitest';
 import { scenario } from '../support/scenario/scenario.js';
+import { abandoning } from '../support/scenario/scenario-losses.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
@@ -41,10 +42,9 @@ describe('a pet with a volume', () => {
       await world.advance(10);
       expect(JSON.stringify(await world.result('groups/db.json'))).toContain('/data will be empty on a');
       expect((await world.record('db')).revision).toBe(1);
-      await world.commit(renamed, { Confirm: true });
+      await world.commit(await abandoning(world, renamed));
       await world.settle('db');
-      // The old name has its data still, so the way back needs no question.
-      expect((await world.commit(db())).Plan).toContain('Adopting 1 volume');
+      expect((await world.commit(await abandoning(world, db()))).Plan).toContain('Adopting 1 volume');
       await world.settle('db');
     },
     ALONE,

@@ -18,6 +18,7 @@ import { explainAside } from './explain/explain-aside.js';
 import { explainSize } from './explain/explain-members.js';
 import { leadsTo } from './explain/explain-rollout.js';
 import type { Findings } from './findings.js';
+import { type GroupVolumes, readGroupVolumes } from './group-volumes.js';
 import { suddenGrowth } from './growth.js';
 import { rollsBack } from './origin.js';
 import { missingSignatures } from './require-signed.js';
@@ -30,6 +31,8 @@ export interface CommitEffects extends Draft {
   /** The members, without the warm pool and retained instances. */
   readonly records: readonly InstanceRecord[];
   readonly adoption: Adoption;
+  /** Absent if the group cannot have any. */
+  readonly volumes: GroupVolumes | undefined;
   readonly members: Compared;
   /** `before` and `revision` with their effective sizes, which `Scaling` may make differ from the declared ones. */
   readonly was: Revision | undefined;
@@ -104,6 +107,7 @@ export const commitEffects = async (runtime: Runtime, asked: Draft): Promise<Com
     now,
     records,
     adoption,
+    volumes: await readGroupVolumes(runtime, draft, adoption),
     members,
     was,
     becomes,

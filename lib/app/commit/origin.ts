@@ -75,6 +75,8 @@ export const uploadKey = ({ upload }: Origin): string | undefined =>
 /** The history records the commit as a rollback. */
 export const rollsBack = ({ name, reverts }: Origin): boolean => name === 'rollback' || reverts !== undefined;
 
+/** The commit is a stack's rollback. */
+export const undoesStackUpdate = ({ stack }: Origin): boolean => stack !== undefined && 'remaining' in stack;
+
 /** The commit is a rollback of the group, or of its stack. */
-export const undoesCommit = (origin: Origin): boolean =>
-  rollsBack(origin) || 'remaining' in (origin.stack ?? {});
+export const undoesCommit = (origin: Origin): boolean => rollsBack(origin) || undoesStackUpdate(origin);

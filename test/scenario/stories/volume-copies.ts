@@ -2,6 +2,7 @@ import { CreateVolumeCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
 import { volumeListText } from '../../../lib/cli/render/volumes.js';
 import { scenario } from '../../support/scenario/scenario.js';
+import { abandoning } from '../../support/scenario/scenario-losses.js';
 import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
@@ -42,7 +43,7 @@ export const volumeCopies = () =>
         };
         const { own, copy } = await withCopy(world, etcd('data'));
         world.faults.add({ kind: 'no-capacity', instanceType: 't3.medium' });
-        await world.commit(etcd('other', { InstanceType: 't3.medium' }), { Confirm: true });
+        await world.commit(await abandoning(world, etcd('other', { InstanceType: 't3.medium' })));
         await world.advance(1500);
         await world.api('Group.Freeze', { ID: 'db', Reason: 'restoring' });
         for (const { id } of world.members('db')) world.others.terminate(id);

@@ -1,6 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { Json } from '../../../lib/core/base/json.js';
 import { scenario } from '../../support/scenario/scenario.js';
+import { abandoning } from '../../support/scenario/scenario-losses.js';
 import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
@@ -14,7 +15,7 @@ const db = (ids: readonly string[], name?: string, run: Readonly<Record<string, 
   });
 
 const settled = async (world: World, document: ReturnType<typeof db>) => {
-  await world.commit(document, { Confirm: true });
+  await world.commit(await abandoning(world, document), { Confirm: true });
   await world.settle('db', 3600);
 };
 
@@ -36,7 +37,9 @@ const fewestHealthy = async (world: World, minutes: number): Promise<number> => 
 /** The release finds no capacity, so its first pet returns with the earlier revision. */
 const failRelease = async (world: World, name: string | undefined, ids: readonly string[] = [A, B]) => {
   world.faults.add({ kind: 'no-capacity', instanceType: 't3.medium' });
-  await world.commit(db(ids, name, { InstanceType: 't3.medium' }), { Confirm: true });
+  await world.commit(await abandoning(world, db(ids, name, { InstanceType: 't3.medium' })), {
+    Confirm: true,
+  });
   await world.advance(1800);
 };
 
@@ -52,7 +55,7 @@ export const volumeReleases = () =>
           await settled(world, db(PET_ADDRESSES, 'data'));
           await settled(world, db(PET_ADDRESSES, between));
           await world.advance(360);
-          await world.commit(db(PET_ADDRESSES, 'data'), { Confirm: true });
+          await world.commit(await abandoning(world, db(PET_ADDRESSES, 'data')), { Confirm: true });
           expect(await fewestHealthy(world, 3)).toBe(2);
           await world.settle('db', 3600);
           expect(volumesNamed(world, 'data')).toMatchObject(Array(3).fill({ state: 'in-use', formats: 1 }));
@@ -132,7 +135,9 @@ export const volumeReleases = () =>
         );
         await world.advance(600);
         world.faults.add({ kind: 'no-capacity', instanceType: 't3.medium' });
-        await world.commit(etcd({}, { InstanceType: 't3.medium' }), { Confirm: true });
+        await world.commit(await abandoning(world, etcd({}, { InstanceType: 't3.medium' })), {
+          Confirm: true,
+        });
         await world.advance(1500);
         await world.api('Group.Freeze', { ID: 'db', Reason: 'restoring' });
         for (const { id } of world.members('db')) world.others.terminate(id);
@@ -187,7 +192,7 @@ export const volumeReleases = () =>
             return pets('db', [A], { instance: { Volumes: Object.fromEntries(volumes) }, properties });
           };
           await settled(world, withVolumes('data', 'logs'));
-          await world.commit(withVolumes('data'), { Confirm: true });
+          await world.commit(await abandoning(world, withVolumes('data')), { Confirm: true });
           await world.advance(360);
           const [pet] = world.members('db');
           const { id, tags } = volumesNamed(world, name)[0] ?? expect.fail('there is no volume');

@@ -1,6 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
 import { scenario } from '../../support/scenario/scenario.js';
+import { abandoning } from '../../support/scenario/scenario-losses.js';
 import { PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import type { World } from '../../support/world.js';
 
@@ -75,11 +76,11 @@ export const volumes = () =>
         const SnapshotId = world.others.snapshotVolume(old);
         await world.advance(600);
         const restored = { Volumes: { restored: { Mount: '/data', Ebs: { VolumeSize: 100, SnapshotId } } } };
-        const { Plan } = await world.commit(db([A], restored));
+        const { Plan } = await world.commit(await abandoning(world, db([A], restored)));
         expect(Plan).toMatch(new RegExp(`1 volume stays with the data, .*${old}`));
         expect(Plan).toContain('later writes stay on the volume "data"');
         await world.settle('db');
-        const back = await world.api('Group.Rollback', { ID: 'db' });
+        const back = await world.api('Group.Rollback', { ID: 'db', Confirm: true });
         expect(back.Plan).toMatch(/1 volume stays with the data, .*"restored"/);
         expect(`${Plan}${back.Plan}`).not.toContain('delete-volume');
       },

@@ -110,6 +110,12 @@ export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDoc
 export const uploadedProperties = ({ plane, group, wanted }: Upload): Json =>
   merged(specOf(plane, group, wanted).Properties, { Allow: ['shrink'] });
 
+/** A story's user means every rename and removal of a volume. */
+const otherVolumes = ({ kind, disk }: Wanted): string[] =>
+  ['data', 'other']
+    .filter((name) => disk === undefined || name !== (disk.name ?? 'data'))
+    .map((name) => `volume ${name} at ${MOUNTS[kind] ?? '/data'}`);
+
 const usualSpecOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDocument => {
   const { kind, size, version, bad, spot, spotShare, updating, repair, scaling, disk, warm, hooks } = wanted;
   const { interfaces, ages, encryption, refreshes, scarce, ephemeral, balanced } = wanted;
@@ -162,6 +168,7 @@ const usualSpecOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDocum
       ...(ages ? { Lifetime: '1d' } : {}),
       ...(ephemeral === undefined ? {} : { Ephemeral: true, ...ephemeral }),
       ...(hooks === undefined ? {} : { Hooks: hooks }),
+      ...(isPets(wanted) ? { Abandon: otherVolumes(wanted) } : {}),
       ...(wanted.tags === undefined ? {} : { Tags: wanted.tags }),
     },
   };

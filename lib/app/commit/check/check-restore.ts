@@ -1,10 +1,13 @@
 import { logicalId } from '../../../core/base/ids.js';
+import type { Issue } from '../../../core/base/issue.js';
 import { firstOf } from '../../../core/text/first-of.js';
 import { isSeed, seedSlot, seedSnapshots } from '../../../core/volumes/restore.js';
 import type { VolumeDescription } from '../../../core/volumes/volume.js';
-import { placeOfVolume } from '../../views/volume-views.js';
+import { declaresVolume, placeOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { Findings } from '../findings.js';
+import { undoesCommit } from '../origin.js';
+import { returnsToSteady } from '../returns-to-steady.js';
 
 export const IN_PLACE =
   'To restore, commit it under another group ID, or destroy the group and give the volume a new name';
@@ -15,7 +18,8 @@ export const checkRestore = (commit: CommitEffects, kept: readonly VolumeDescrip
   const snapshots = seedSnapshots(revision).join(', ');
   const addedTo = (earlier: typeof current) =>
     (revision.volumes ?? []).filter(({ name, snapshot }) => !earlier || !isSeed(earlier, name, snapshot));
-  if (snapshots === '' || addedTo(before).length === 0) return {};
+  if (snapshots === '') return { issues: takenNameIssues(commit, kept) };
+  if (addedTo(before).length === 0) return {};
   const recorded = record?.volumes ?? [];
   const adopted = kept
     .filter(({ id }) => !recorded.some((known) => known.id === id))
@@ -29,10 +33,7 @@ export const checkRestore = (commit: CommitEffects, kept: readonly VolumeDescrip
   const hasCluster = members.count > 0 || (isLive && Boolean(record.seeded || record.status.current));
   const issues = (origin.name === 'rollback' ? [] : addedTo(current)).flatMap(({ name, snapshot }) => {
     if (kept.some((volume) => volume.snapshot === snapshot && placeOfVolume(volume).name === name)) return [];
-    const refusal = (why: string) => ({
-      path: `Properties.Instance.Properties.Volumes.${name}.Ebs.SnapshotId`,
-      message: `${snapshot} would restore nothing, because ${why}`,
-    });
+    const refusal = (why: string) => restoresNothing(name, snapshot, why);
     if (hasCluster) return refusal(`the group already has a cluster. ${IN_PLACE}`);
     if (record?.volumeOrders?.some((order) => order.name === name))
       return refusal(`a volume "${name}" is being created. ${IN_PLACE}`);
@@ -57,4 +58,29 @@ export const checkRestore = (commit: CommitEffects, kept: readonly VolumeDescrip
       `the data in ${snapshots} may name its old peers: unless Init resets them when HOLDFAST_RESTORED is 1, the new cluster can join or disturb the old one`,
     ],
   };
+};
+
+const restoresNothing = (name: string, snapshot: string | undefined, why: string): Issue => ({
+  path: `Properties.Instance.Properties.Volumes.${name}.Ebs.SnapshotId`,
+  message: `${snapshot} would restore nothing, because ${why}`,
+});
+
+/**
+ * Refuses a new `SnapshotId` under the name of an earlier volume, which the pet would get back instead. Without a stored revision nothing
+ * shows that it is new. A volume that is still declared cannot change its snapshot at all.
+ */
+const takenNameIssues = (commit: CommitEffects, kept: readonly VolumeDescription[]): readonly Issue[] => {
+  const { current, before, revision, origin } = commit;
+  if (current === undefined || undoesCommit(origin) || returnsToSteady(commit)) return [];
+  return (revision.volumes ?? []).flatMap(({ name, snapshot }) => {
+    const last = current.volumes?.find((it) => it.name === name);
+    if (snapshot === undefined || last?.snapshot === snapshot || (before && last)) return [];
+    const existing = kept.filter(
+      (volume) => placeOfVolume(volume).name === name && declaresVolume(revision, placeOfVolume(volume)),
+    );
+    if (existing.length === 0 || existing.some((volume) => volume.snapshot === snapshot)) return [];
+    const ids = existing.map(({ id }) => id);
+    const why = `the group still has ${firstOf(ids, 5)} as "${name}". Give the volume a name that it never had, or leave out SnapshotId to return to that data`;
+    return restoresNothing(name, snapshot, why);
+  });
 };

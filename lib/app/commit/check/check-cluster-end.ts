@@ -1,0 +1,95 @@
+import { isPresent } from '../../../core/member/instance.js';
+import { volumeHolding } from '../../../core/spec/abandon.js';
+import type { Revision } from '../../../core/spec/group-spec.js';
+import { foundingPath } from '../../health/ended-cluster.js';
+import type { Runtime } from '../../runtime.js';
+import { placeOfVolume } from '../../views/volume-views.js';
+import type { CommitEffects } from '../commit-effects.js';
+import type { Findings } from '../findings.js';
+import { undoesStackUpdate } from '../origin.js';
+import { returnsToSteady } from '../returns-to-steady.js';
+
+/** Whether the group has members that have been healthy, or the volumes on which they return. */
+export const hasClusterData = ({ record, current, records, members, volumes }: CommitEffects): boolean => {
+  if (record === undefined || record.watch === 'destroyed') return false;
+  if (members.adopts || records.some((it) => isPresent(it) && it.everHealthy)) return true;
+  // An unwatched group's volumes stay on record after they are tagged for another group.
+  const recorded = record.watch === 'watched' ? (record.volumes ?? []) : [];
+  const places = [...recorded, ...(volumes?.kept ?? []).map(placeOfVolume)];
+  const hasBeenHealthy = record.steady !== undefined || record.tried !== undefined;
+  return hasBeenHealthy && places.some(({ name }) => current?.volumes?.some((it) => it.name === name));
+};
+
+/** Returns the software and the parameter path that identify the cluster of a group with voting members. */
+const identityOf = (runtime: Runtime, revision: Revision) => {
+  const { plugin, properties } = revision.spec.flavor;
+  const path = foundingPath(runtime, revision);
+  if (path === undefined && revision.quorum === undefined) return undefined;
+  return { path, software: runtime.flavors.find(plugin)?.sharing?.(properties)?.software };
+};
+
+/** Whether two revisions declare members of one cluster. */
+export const isSameCluster = (runtime: Runtime, one: Revision, other: Revision): boolean => {
+  const [from, to] = [identityOf(runtime, one), identityOf(runtime, other)];
+  return from !== undefined && to !== undefined && from.software === to.software && from.path === to.path;
+};
+
+/**
+ * Refuses a commit that ends a cluster, because `group destroy` does that, with its question, `Protect` and a team's limits. No entry of
+ * `Abandon` allows it. `group rollback` has no document to correct, so it asks, unless the group is protected.
+ */
+export const checkClusterEnd = (commit: CommitEffects, runtime: Runtime): Findings => {
+  const { current, origin } = commit;
+  if (current === undefined || identityOf(runtime, current) === undefined) return {};
+  if (!hasClusterData(commit) || undoesStackUpdate(origin) || returnsToSteady(commit)) return {};
+  const ending = otherCluster(runtime, commit, current) ?? otherFolder(runtime, commit, current);
+  if (ending === undefined) return {};
+  const { line, remedy } = ending;
+  if (origin.name === 'rollback' && !current.spec.protect) return { says: [line], questions: [line] };
+  return { issues: [{ path: 'Properties.Flavor', message: `${line}. ${remedy}` }] };
+};
+
+interface Ending {
+  readonly line: string;
+  readonly remedy: string;
+}
+
+const otherCluster = (
+  runtime: Runtime,
+  { revision, record }: CommitEffects,
+  current: Revision,
+): Ending | undefined => {
+  if (isSameCluster(runtime, current, revision)) return undefined;
+  const { id } = revision.spec;
+  const [from, to] = [identityOf(runtime, current), identityOf(runtime, revision)];
+  const change =
+    to !== undefined && from?.software === to.software
+      ? 'Another Cluster'
+      : `The change from "${current.spec.flavor.plugin}" to "${revision.spec.flavor.plugin}"`;
+  const data = current.volumes ? 'stays on its volumes' : 'is on no volume, and is deleted';
+  const watch = record?.watch === 'watched' ? '' : 'watch the group again and ';
+  return {
+    line: `${change} ends the group's cluster, whose data ${data}`,
+    remedy: `Keep the Flavor that holdfast group inspect ${id} shows, or use another ID. To end the cluster, first ${watch}run holdfast group destroy ${id}`,
+  };
+};
+
+/** A member returns on a volume that keeps its name, and expects its data at the same place on it. */
+const otherFolder = (
+  runtime: Runtime,
+  { revision }: CommitEffects,
+  current: Revision,
+): Ending | undefined => {
+  const [from, to] = [current, revision].map(({ spec: { flavor } }) =>
+    runtime.flavors.find(flavor.plugin)?.dataFolder?.(flavor.properties)?.replace(/\/$/, ''),
+  );
+  if (from === undefined || to === undefined || from === to) return undefined;
+  const old = volumeHolding(current, from);
+  const next = revision.volumes?.find(({ name }) => name === old?.name);
+  if (old === undefined || next === undefined) return undefined;
+  if (to === `${next.mount}${from.slice(old.mount.length)}`) return undefined;
+  return {
+    line: `The members would return with their volumes, and find ${to} empty`,
+    remedy: `Keep DataDir at ${from}, or also rename the volume "${old.name}"`,
+  };
+};

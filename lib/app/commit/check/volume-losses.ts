@@ -1,0 +1,144 @@
+/** Finds the edits after which a pet no longer has its data at its mount (docs/internals/protocol/rollouts.md#edits-that-leave-data-behind). */
+
+import type { VolumeId } from '../../../core/base/ids.js';
+import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
+import { isPresent } from '../../../core/member/instance.js';
+import { filesEntry, type Loss, petEntry, volumeEntry, volumeHolding } from '../../../core/spec/abandon.js';
+import type { Revision } from '../../../core/spec/group-spec.js';
+import { firstOf } from '../../../core/text/first-of.js';
+import type { DeclaredVolume } from '../../../core/volumes/volume.js';
+import { placeOfVolume } from '../../views/volume-views.js';
+import type { CommitEffects } from '../commit-effects.js';
+
+/** The maximum number of pets or volumes listed in one line. */
+export const MAX_LISTED = 10;
+
+/** Whether a member that is replaced with an empty volume gets the data back from the others. */
+export const hasPeers = ({ quorum }: Revision): boolean => quorum !== undefined && canLoseMember(quorum);
+
+export const refillText = ({ quorum }: Revision): string =>
+  quorum?.sharded
+    ? 'each moves its shards to its peers first'
+    : "each copies the cluster's data from its peers";
+
+interface VolumeLoss extends Loss {
+  /** The volumes that may have the only copy of the data. */
+  readonly onlyCopies: readonly VolumeId[];
+}
+
+interface PetVolume {
+  readonly id: VolumeId;
+  readonly slot: string;
+  readonly name: string;
+}
+
+interface Edit {
+  readonly from: Revision;
+  readonly to: Revision;
+  readonly known: readonly PetVolume[];
+}
+
+/** Returns the data that pets have under the revision `from`, and lack after the commit. */
+export const volumeLosses = (
+  { record, revision: to, records, volumes }: CommitEffects,
+  from: Revision,
+): readonly VolumeLoss[] => {
+  // The pets of an unwatched group keep running, and lose their data when they are next replaced.
+  if (record?.watch === 'destroyed') return [];
+  const tagged = (volumes?.kept ?? []).map((it) => ({ ...placeOfVolume(it), id: it.id }));
+  // The read by tags may lag, or omit a volume that has lost a tag.
+  const edit = { from, to, known: [...tagged, ...(record?.volumes ?? [])] };
+  // These pets never got the edit that this commit takes back.
+  const untouched = records.filter((it) => isPresent(it) && it.configHash === to.spec.configHash);
+  // Cattle take the place of all pets.
+  const changed = petsOf(to.spec.allocation.kind === 'size' ? from : to).filter(
+    (slot) => !untouched.some(({ logicalId }) => logicalId === slot),
+  );
+  return [
+    ...(from.volumes ?? []).flatMap((old) => [...unmounted(old, edit, changed), ...exchanged(old, edit)]),
+    ...(to.volumes ?? []).flatMap((added) => hidden(added, edit, changed)),
+  ];
+};
+
+/** Returns the volumes of adopted pets that the document lacks. Without a stored revision, only attachments show which are in service. */
+export const adoptionLosses = ({ revision, adoption, volumes }: CommitEffects): readonly Loss[] => {
+  const inUse = (volumes?.kept ?? []).filter(({ attachments }) =>
+    attachments.some(({ instance }) => adoption.ids.includes(instance)),
+  );
+  return [...new Set(inUse.map((it) => placeOfVolume(it).name))]
+    .filter((name) => !revision.volumes?.some((it) => it.name === name))
+    .map((name) => ({
+      entries: [volumeEntry({ name })],
+      line: `Running pets use the volume "${name}", which the document lacks: their successors will not have its data`,
+    }));
+};
+
+const petsOf = ({ spec: { allocation } }: Revision): readonly string[] =>
+  allocation.kind === 'logicalIds' ? allocation.logicalIds : [];
+
+const volumeAt = ({ volumes }: Revision, { mount }: DeclaredVolume): DeclaredVolume | undefined =>
+  volumes?.find((it) => it.mount === mount);
+
+const volumesOf = (all: readonly PetVolume[], slots: readonly string[], name: string | undefined) =>
+  all.filter((it) => it.name === name && slots.includes(it.slot));
+
+const slotsOf = (volumes: readonly PetVolume[]): readonly string[] =>
+  [...new Set(volumes.map(({ slot }) => slot))].sort();
+
+const idsOf = (volumes: readonly PetVolume[]): readonly VolumeId[] => volumes.map(({ id }) => id);
+
+/** Pets that get another volume at the mount, or none. A volume is known by its name. */
+const unmounted = (
+  old: DeclaredVolume,
+  { from, to, known }: Edit,
+  pets: readonly string[],
+): readonly VolumeLoss[] => {
+  const next = volumeAt(to, old);
+  const held = next?.name === old.name ? [] : volumesOf(known, pets, old.name);
+  if (held.length === 0) return [];
+  const entries = [volumeEntry(old)];
+  const slots = slotsOf(held);
+  const isNew = next !== undefined && volumesOf(known, slots, next.name).length === 0;
+  if (isNew && next.snapshot !== undefined) {
+    const line = `${old.mount} returns to ${next.snapshot}: later writes stay on the volume "${old.name}"`;
+    return [{ entries, line, onlyCopies: idsOf(held) }];
+  }
+  const where = firstOf(slots, MAX_LISTED);
+  if (isNew) {
+    const isRefilled = hasPeers(to) && from.quorum !== undefined;
+    const refill = isRefilled ? `. The members are replaced one at a time, and ${refillText(to)}` : '';
+    const line = `${old.mount} will be empty on ${where}: "${next.name}" is a new volume, and the data stays on "${old.name}"${refill}`;
+    return [{ entries, line, onlyCopies: isRefilled ? [] : idsOf(held) }];
+  }
+  const moved = to.volumes?.find(({ name }) => name === old.name);
+  const fate = moved ? `moves to ${moved.mount}` : 'is no longer mounted';
+  const line = `${old.mount} will not have its data on ${where}: the data stays on the volume "${old.name}", which ${fate}`;
+  return [{ entries, line, onlyCopies: idsOf(held) }];
+};
+
+/** A logical ID with a volume leaves, and one without arrives. A plain shrink leaves no pet without its data. */
+const exchanged = (old: DeclaredVolume, { from, to, known }: Edit): readonly VolumeLoss[] => {
+  const [were, pets] = [petsOf(from), petsOf(to)];
+  const isRefilled = hasPeers(to) && from.quorum !== undefined && pets.some((slot) => were.includes(slot));
+  const filled = slotsOf(volumesOf(known, pets, volumeAt(to, old)?.name));
+  const added = pets.filter((slot) => !were.includes(slot) && !filled.includes(slot));
+  const removed = were.filter((slot) => !pets.includes(slot));
+  const held = volumesOf(known, removed, old.name);
+  if (isRefilled || added.length === 0 || held.length === 0) return [];
+  const line = `${old.mount} will not have its data on ${firstOf(added, MAX_LISTED)}: the data stays on the volume "${old.name}" of ${firstOf(slotsOf(held), MAX_LISTED)}`;
+  return [{ entries: slotsOf(held).map(petEntry), line, onlyCopies: idsOf(held) }];
+};
+
+/** A new mount hides the files that a remaining volume has below it. */
+const hidden = (
+  added: DeclaredVolume,
+  { from, to, known }: Edit,
+  pets: readonly string[],
+): readonly VolumeLoss[] => {
+  const outer = volumeHolding(from, added.mount);
+  if (outer === undefined || outer.mount === added.mount || volumeAt(to, outer)?.name !== outer.name)
+    return [];
+  if (volumesOf(known, pets, outer.name).length === 0) return [];
+  const line = `The volume "${added.name}" hides the files that "${outer.name}" has under ${added.mount}`;
+  return [{ entries: [filesEntry(added.mount)], line, onlyCopies: [] }];
+};

@@ -1,0 +1,59 @@
+/** The entries of `Abandon`. Each names data that a commit gives up (docs/internals/protocol/rollouts.md#edits-that-leave-data-behind). */
+
+import type { Backup } from '../cluster/backup.js';
+import type { DeclaredVolume } from '../volumes/volume.js';
+import type { Revision } from './group-spec.js';
+
+/** Data that a commit deletes, or takes away from its software. */
+export interface Loss {
+  /** The entries that `Abandon` needs. */
+  readonly entries: readonly string[];
+  /** The line of the plan. */
+  readonly line: string;
+}
+
+/** The mount is unknown for a volume that only its attachment shows. */
+export const volumeEntry = ({ name, mount }: { readonly name: string; readonly mount?: string }): string =>
+  mount === undefined ? `volume ${name}` : `volume ${name} at ${mount}`;
+
+export const petEntry = (logicalId: string): string => `pet ${logicalId}`;
+
+const FILES_UNDER = 'files under ';
+
+export const filesEntry = (mount: string): string => `${FILES_UNDER}${mount}`;
+
+export const backupsEntry = ({ keep, baseSeconds, everySeconds }: Backup): string =>
+  keep === undefined ? 'all backups' : `${keep} backups every ${(baseSeconds ?? everySeconds) / 60}m`;
+
+/** A majority quorum has no entry, because every member has all of its data. */
+export const quorumEntry = ({ quorum }: Pick<Revision, 'quorum'>): string | undefined => {
+  if (quorum?.leader) return 'quorum leader';
+  return quorum?.sharded ? 'quorum shards' : undefined;
+};
+
+/** Returns the volume that holds a path: the innermost one that is mounted at or above it. */
+export const volumeHolding = (
+  { volumes = [] }: Pick<Revision, 'volumes'>,
+  path: string,
+): DeclaredVolume | undefined =>
+  volumes
+    .filter(({ mount }) => `${path}/`.startsWith(`${mount}/`))
+    .sort((one, other) => other.mount.length - one.mount.length)[0];
+
+/** Returns the entries for data that the revision still declares. Such an entry would allow a loss in a later commit. */
+export const prematureEntries = (
+  revision: Pick<Revision, 'spec' | 'volumes' | 'quorum'>,
+): readonly string[] => {
+  const { abandon = [], allocation, backup } = revision.spec;
+  const declared = new Set([
+    ...(revision.volumes ?? []).flatMap((it) => [volumeEntry(it), volumeEntry({ name: it.name })]),
+    ...(allocation.kind === 'logicalIds' ? allocation.logicalIds.map(petEntry) : []),
+    backup && backupsEntry(backup),
+    quorumEntry(revision),
+  ]);
+  const showsFiles = (path: string) => (volumeHolding(revision, path)?.mount ?? path) !== path;
+  return abandon.filter(
+    (entry) =>
+      declared.has(entry) || (entry.startsWith(FILES_UNDER) && showsFiles(entry.slice(FILES_UNDER.length))),
+  );
+};
