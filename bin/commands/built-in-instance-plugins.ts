@@ -17,7 +17,7 @@ const onThisMachine =
         parameterCall(cloud.clients(`node/${member}`).ssm, operation, json),
     });
 
-/** The instance plugins that every `holdfast up` has, by name. */
+/** The instance plugins that `holdfast up --instance-plugin NAME` starts without a source. */
 export const BUILT_IN_INSTANCE_PLUGINS: Readonly<Record<string, StartLocalPlugin>> = {
   'instance-docker': onThisMachine(dockerProvider),
   'instance-vagrant': onThisMachine(vagrantProvider),

@@ -50,8 +50,9 @@ export type ParseGroups = (
   file: string,
 ) => Promise<{ readonly groups: readonly WrittenGroup[] } | { readonly issues: readonly Issue[] }>;
 
-/** A module that exports `handler`, or the Unix socket of a running plugin; absolute paths. */
+/** Holdfast's own plugin of that name, a module that exports `handler`, or the Unix socket of a running plugin; absolute paths. */
 export type InstancePluginSource =
+  | { readonly isBuiltIn: true }
   | { readonly file: string }
   | { readonly socket: string; readonly type?: string };
 
@@ -87,7 +88,7 @@ export type RunLocalCloud = (options: {
   /** The state folder. */
   readonly directory: string;
   readonly io: Io;
-  /** Called once, as soon as `url` accepts requests. */
+  /** Called once, as soon as `url` accepts requests. It includes the key, if one is required. */
   readonly onServing: (url: string) => void;
 }) => Promise<ExitCode>;
 

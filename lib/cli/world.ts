@@ -29,7 +29,9 @@ export const realWorld = (
   version,
   schemaFile,
   connect: async (choice) =>
-    choice.kind === 'local' ? localTransport(choice.url) : stackTransport(choice, await stackClients(choice)),
+    choice.kind === 'local'
+      ? localTransport(choice.url, choice.key)
+      : stackTransport(choice, await stackClients(choice)),
   accountClients: async (where) => (await import('./doctor/account.js')).accountClients(where),
   parseGroups: parseGroupFile,
   ...programs,

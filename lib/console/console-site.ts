@@ -103,7 +103,7 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
     if (key !== undefined) {
       if (isSame(url.searchParams.get('key') ?? undefined, key)) return admit(response, port);
       if (!isSame(cookieOf(request, `${COOKIE}-${port}`), key)) {
-        return refuse(response, 401, 'open the address that "holdfast console" printed, with its key');
+        return refuse(response, 401, 'open the address that holdfast printed at its start, with its key');
       }
     }
     if (url.pathname === ACT_PATH) {

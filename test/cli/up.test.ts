@@ -32,6 +32,18 @@ describe('holdfast up', () => {
     });
   });
 
+  it('starts a built-in instance plugin only by its name', async () => {
+    await run('up', { runLocalCloud });
+    expect(told.at(-1)?.instancePlugins).toBeUndefined();
+    await run('up --instance-plugin instance-vagrant --instance-plugin instance-docker=./own.mjs', {
+      runLocalCloud,
+    });
+    expect(told.at(-1)?.instancePlugins).toEqual({
+      'instance-vagrant': { isBuiltIn: true },
+      'instance-docker': { file: '/home/somebody/own.mjs' },
+    });
+  });
+
   it('gives a type only to the socket that the option names', async () => {
     await run(
       'up --instance-plugin a/b=unix:/s --instance-plugin a/c=unix:/s --instance-plugin-type a/c=disk',
@@ -48,6 +60,7 @@ describe('holdfast up', () => {
     ['--instance-plugin a/b=unix:s --instance-plugin-type a/b=', 'a/b has no type'],
     ['--instance-plugin instance-aws=./box.mjs', '"instance-aws" cannot name an instance plugin'],
     ['--instance-plugin acme/box=unix:', '--instance-plugin acme/box has no path'],
+    ['--instance-plugin docker', '"docker" is no built-in instance plugin: give instance-docker or'],
     ['--node-packages jq,-y', '--node-packages has "-y"'],
     ['--node-debian 11', '--node-debian is "11"; give 12 or 13'],
     ['--node-root /srv/image --node-packages jq', '--node-root is a complete image'],

@@ -78,7 +78,7 @@ describe('the plugin of docs/tasks/write-an-instance-plugin.md', () => {
         return ids;
       });
     try {
-      const url = await eventually(() => /console at (\S+)\//.exec(said)?.[1] ?? expect.fail(said));
+      const url = await eventually(() => /console at (\S+)\n/.exec(said)?.[1] ?? expect.fail(said));
       const holdfast = (...words: readonly string[]) => node(cli.launcher, '--url', url, ...words);
       for (const words of COMMANDS) await holdfast(...words);
       const [removed = ''] = await greetings('hello\n');

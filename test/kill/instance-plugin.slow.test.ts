@@ -32,6 +32,8 @@ let cli: BuiltCli;
 let port = 0;
 let running: ChildProcess | undefined;
 
+let keyQuery = '';
+
 beforeAll(async () => {
   cli = await builtCli();
   const probe = createServer().listen(0, '127.0.0.1');
@@ -57,7 +59,12 @@ const up = (...more: readonly string[]) => {
   });
   return new Promise<{ code?: number | null; stderr: string }>((resolve) => {
     child.once('close', (code) => resolve({ code, stderr }));
-    child.stdout.on('data', (chunk) => String(chunk).includes('console at') && resolve({ stderr }));
+    child.stdout.on('data', (chunk) => {
+      const [, address] = /console at (\S+)/.exec(String(chunk)) ?? [];
+      if (address === undefined) return;
+      keyQuery = new URL(address).search;
+      resolve({ stderr });
+    });
   });
 };
 
@@ -71,7 +78,7 @@ const kill = async (): Promise<void> => {
 const api = async (method: string, params: unknown) => {
   const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method, params });
   const headers = { 'content-type': 'application/json' };
-  const response = await fetch(`http://127.0.0.1:${port}/rpc`, { method: 'POST', headers, body });
+  const response = await fetch(`http://127.0.0.1:${port}/rpc${keyQuery}`, { method: 'POST', headers, body });
   const { result, error } = Object(await response.json());
   if (error) throw new Error(error.message);
   return result;

@@ -21,7 +21,7 @@ describe('a commit to an instance plugin', () => {
     const { plugin, commit, exists } = await pluginPlane(EVERY_CAPABILITY);
     const named = (Plugin: string) => refusal(commit(onPlugin('web', 1, { Instance: { Plugin } })));
     expect(await named('acme/metl')).toMatch(/no instance plugin "acme\/metl"; did you mean "acme\/metal"\?/);
-    expect(await named('instance-docker')).toContain('only holdfast up has it');
+    expect(await named('instance-docker')).toContain('holdfast up --instance-plugin instance-docker');
     expect(await refusal(commit(onPlugin('web', 1, {}, 'missing')))).toBe('acme/metal: no such image');
     plugin.wrong.down = true;
     expect(await refusal(commit(onPlugin('web', 1)))).toMatch(

@@ -1,3 +1,4 @@
+import { quoted } from '../text/schema-issues.js';
 import type { GroupSpec } from './group-spec.js';
 
 /** The canonical name of the instance plugin that is built into the control plane. */
@@ -5,6 +6,10 @@ export const EC2_INSTANCE = 'aws/ec2-instance';
 
 /** Instance plugins that only `holdfast up` has. */
 export const LOCAL_INSTANCE_PLUGINS: readonly string[] = ['instance-docker', 'instance-vagrant'];
+
+/** Says that the control plane lacks a plugin, and how to get one of `LOCAL_INSTANCE_PLUGINS`. */
+export const missingPluginText = (plugin: string): string =>
+  `this control plane has no instance plugin ${quoted(plugin)}${LOCAL_INSTANCE_PLUGINS.includes(plugin) ? `; it runs machines on your own computer, so only "holdfast up --instance-plugin ${plugin}" has it` : ''}`;
 
 /** `acme/proxmox`, or `instance-file` as in InfraKit. EC2's names and their neighbours are reserved. */
 export const INSTANCE_PLUGIN_NAME =

@@ -51,7 +51,9 @@ export function stateFolder(directory: string, fresh: boolean): string {
     );
   }
   if (earlier === 'ours') locked(directory, () => removeEarlier(directory));
-  mkdirSync(own, { recursive: true });
+  mkdirSync(directory, { recursive: true });
+  // The folder has the clusters' secrets as plain text.
+  mkdirSync(own, { recursive: true, mode: 0o700 });
   writeFileSync(join(own, MARKER), `${JSON.stringify({ schemaVersion: 1 })}\n`);
   return own;
 }

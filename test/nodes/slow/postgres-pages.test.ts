@@ -17,7 +17,7 @@ describeOnNodes("PostgreSQL's pages, word for word on holdfast up --real-nodes",
   const paste = (script: string) => terminals.paste(script);
   const inShell = (where: string, script: string) =>
     paste(
-      `sudo npx holdfast shell ${where} <<'SHELL'\n{ set -eo pipefail; cd /\n${script}\n} </dev/null\nSHELL`,
+      `sudo --preserve-env=HOLDFAST_URL npx holdfast shell ${where} <<'SHELL'\n{ set -eo pipefail; cd /\n${script}\n} </dev/null\nSHELL`,
     );
   const superuser = (sql: string, group = 'postgres') =>
     inShell(group, `sudo -u postgres psql -XqAt -v ON_ERROR_STOP=1 shop <<'SQL'\n${sql}\nSQL`);

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { ROOT } from '../../architecture/source-files.js';
 import { testFolder } from '../../support/test-folder.js';
 
-/** The test is root already, and `holdfast` is this checkout. */
+/** The test is root already, so `sudo` only drops the local cloud's address, as the real one does. `holdfast` is this checkout. */
 const PROGRAMS = {
-  sudo: 'exec "$@"',
+  sudo: 'if [ "$1" = --preserve-env=HOLDFAST_URL ]; then shift; else unset HOLDFAST_URL; fi; exec "$@"',
   npx: `[ "$1" = holdfast ] && shift && exec "${process.execPath}" "${join(ROOT, 'bin/holdfast.js')}" "$@"`,
 };
 
@@ -39,11 +39,21 @@ export async function openTerminals(up: string) {
     ended.then(() => reject(new Error(`up has ended:\n${log}`)), reject);
   });
 
+  const [exportUrl = ''] = /export HOLDFAST_URL=.*/.exec(log) ?? [];
+
   return {
     folder: cwd,
     /** Runs commands in the second terminal. @returns their standard output. @throws at the first that fails. */
     async paste(script: string): Promise<string> {
-      const words = [`--target=${first.pid}`, '--net', 'bash', '-eo', 'pipefail', '-c', script];
+      const words = [
+        `--target=${first.pid}`,
+        '--net',
+        'bash',
+        '-eo',
+        'pipefail',
+        '-c',
+        `${exportUrl}\n${script}`,
+      ];
       const shell = spawn('nsenter', words, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
       const printed = { out: '', all: '' };
       shell.stdout.on('data', (chunk) => {

@@ -13,7 +13,7 @@ const OFFERS_ETCD: ImageLayer = { name: 'offers-etcd', offers: ['etcd-server', '
 /** An isolated host with a Docker engine of its own, and two images that were imported from this machine's files. */
 export async function dockerHost(layer = OFFERS_ETCD) {
   const layers = await buildImage({ release: 'bookworm', layers: [layer] });
-  const host = await isolatedHost((folder) => ({
+  const host = await isolatedHost('instance-docker', (folder) => ({
     DOCKER_HOST: `unix://${join(folder, 'docker.sock')}`,
     DOCKER_CONFIG: join(folder, 'docker-config'),
   }));

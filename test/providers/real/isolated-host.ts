@@ -15,7 +15,10 @@ export const eventually = <T>(check: () => T | Promise<T>, seconds = 120, interv
  * A user's machine, in namespaces of its own: no route out, an empty `/run` without the sockets of this machine's daemons, and nothing
  * that outlives the test.
  */
-export async function isolatedHost(environment: (folder: string) => Readonly<Record<string, string>>) {
+export async function isolatedHost(
+  plugin: string,
+  environment: (folder: string) => Readonly<Record<string, string>>,
+) {
   const folder = testFolder();
   const host = await startRealHost(join(folder, 'host'), []);
   await host.run('mount', '-t', 'proc', 'proc', '/proc');
@@ -27,7 +30,9 @@ export async function isolatedHost(environment: (folder: string) => Readonly<Rec
     `cd ${shellQuoted(folder)}`,
     `holdfast() { ${launcher} "$@"; }`,
   ].join('\n');
-  const argsFor = (script: string) => [...host.inside, 'bash', '-c', `${prelude}\n${script}`];
+  /** The line that the latest `holdfast up` has printed for other terminals. */
+  let exportUrl = '';
+  const argsFor = (script: string) => [...host.inside, 'bash', '-c', [prelude, exportUrl, script].join('\n')];
   const attempt = (script: string): Promise<Ran> => runProgram('nsenter', argsFor(script));
   let cloud: ChildProcess | undefined;
   let said = '';
@@ -39,15 +44,19 @@ export async function isolatedHost(environment: (folder: string) => Readonly<Rec
   };
   return {
     ...{ folder, variables, attempt, sh },
-    /** Starts `holdfast up`, and waits until it serves. */
+    /** Starts `holdfast up` with the plugin, and waits until it serves. */
     up: async () => {
       const from = said.length;
-      cloud = spawn('nsenter', argsFor(`echo $$ >cloud.pid; exec ${launcher} up`));
+      cloud = spawn(
+        'nsenter',
+        argsFor(`echo $$ >cloud.pid; exec ${launcher} up --instance-plugin ${plugin}`),
+      );
       for (const stream of [cloud.stdout, cloud.stderr])
         stream?.on('data', (chunk) => {
           said += chunk;
         });
       await eventually(() => expect(said.slice(from)).toContain('console at'), 300, 0.1);
+      exportUrl = /export HOLDFAST_URL=.*/.exec(said.slice(from))?.[0] ?? expect.fail(said);
     },
     /** Sends a signal to `holdfast up`, and waits for its end. */
     signal: async (name: 'KILL' | 'INT') => {

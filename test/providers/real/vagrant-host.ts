@@ -70,7 +70,7 @@ stdio_handler = "file"`;
 /** An isolated host with libvirt and Vagrant, and a box of this name that is Debian 12 with these layers. */
 export async function vagrantHost(box: string, ...layers: readonly ImageLayer[]) {
   const lower = await buildImage({ release: 'bookworm', layers: [KERNEL, BOX, ...layers] });
-  const host = await isolatedHost((folder) => ({
+  const host = await isolatedHost('instance-vagrant', (folder) => ({
     VAGRANT_HOME: `${folder}/vagrant-home`,
     VAGRANT_CHECKPOINT_DISABLE: '1',
     LIBVIRT_DEFAULT_URI: 'qemu:///system',

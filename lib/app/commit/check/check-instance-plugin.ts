@@ -9,6 +9,7 @@ import {
   EC2_INSTANCE,
   instancePluginOf,
   LOCAL_INSTANCE_PLUGINS,
+  missingPluginText,
 } from '../../../core/spec/instance-plugin.js';
 import { nearest } from '../../../core/text/nearest.js';
 import { listed, quoted } from '../../../core/text/schema-issues.js';
@@ -89,9 +90,9 @@ const unknownPlugin = (plugin: string, names: readonly string[]): string => {
   const known = [EC2_INSTANCE, ...names];
   const meant = nearest(plugin, known);
   const remedy = LOCAL_INSTANCE_PLUGINS.includes(plugin)
-    ? 'it runs machines on your own computer, so only holdfast up has it'
-    : `${meant === undefined ? '' : `did you mean ${quoted(meant)}? `}add it to instancePlugins, or to holdfast up by --instance-plugin`;
-  return `this control plane has no instance plugin ${quoted(plugin)}; ${remedy}; known: ${listed(known)}`;
+    ? ''
+    : `; ${meant === undefined ? '' : `did you mean ${quoted(meant)}? `}add it to instancePlugins, or to holdfast up by --instance-plugin`;
+  return `${missingPluginText(plugin)}${remedy}; known: ${listed(known)}`;
 };
 
 const validate = async ({ instancePlugins }: Runtime, plugin: string, spec: GroupSpec): Promise<void> => {
