@@ -24,10 +24,10 @@ const staleText = (id: string, plan: readonly string[]): string => {
   return plan.length === 0 ? changed : `${changed}. The plan is now: ${plan.join('; ')}`;
 };
 
-const linesOf = ({ plan, destroys, question, caution }: Proposal): readonly string[] => [
+const linesOf = ({ plan, destroys, question }: Proposal): readonly string[] => [
   ...plan.split('\n'),
   ...(destroys > 0 ? [`that terminates ${plural(destroys, 'instance')} at once`] : []),
-  ...[question, caution].flatMap((line) => (line === undefined || plan.includes(line) ? [] : line)),
+  ...(question === undefined || plan.includes(question) ? [] : [question]),
 ];
 
 /** @throws {ConfirmationNeededError} with the new plans, unless each group has the revision that the user's plan was made for. */
