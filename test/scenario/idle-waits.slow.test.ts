@@ -13,7 +13,7 @@ const passesIn = async (world: World, minutes: number): Promise<number> => {
 };
 
 scenario(
-  'a refused volume change costs no pass until its retry, and a corrected one is tried at once',
+  'a refused volume change costs two passes in five minutes, and a corrected one is tried at once',
   async (world) => {
     const db = (VolumeSize: number) =>
       pets('app', ['a'], { instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize } } } } });
@@ -21,7 +21,7 @@ scenario(
     refusing(world, 'ModifyVolume', 'InvalidParameterValue', ({ Size }) => Size === 20);
     await world.commit(db(20));
     await world.advance(180);
-    expect(await passesIn(world, 20)).toBe(0);
+    expect(await passesIn(world, 20)).toBe(8);
     await world.commit(db(30));
     await world.advance(120);
     expect(world.cloud.ec2.volumes()).toMatchObject([{ sizeGib: 30 }]);

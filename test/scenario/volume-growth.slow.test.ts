@@ -210,7 +210,7 @@ describe('a growth that cannot happen', () => {
     );
     await fill(world, 25);
     expect([sizes(world), firingAlarms(world)]).toEqual([[20, 34, 34], ['groupsdivergent']]);
-    expect(await status(world)).toMatch(/EC2 refuses to enlarge it.*IncorrectModificationState/);
+    expect(await status(world)).toMatch(/EC2 has refused its last change.*IncorrectModificationState/);
     expect(await told(world, ID, 'volume.failed')).toHaveLength(1);
     allow();
     await world.advance(7 * MINUTES);

@@ -50,6 +50,17 @@ export const volumeFor = (
   return isSeed(revision, volume.name, snapshot) && seedSlot(group, revision) !== slot ? empty : volume;
 };
 
+/** The snapshot from which the successor of a forgotten volume is created; `undefined` if it starts empty. */
+export const snapshotAfterForget = (
+  group: Owner,
+  revision: Declared,
+  { slot, name }: Place,
+): string | undefined => {
+  const declared = revision.volumes?.find((it) => it.name === name);
+  const volumes = (group.volumes ?? []).filter((it) => it.slot !== slot || it.name !== name);
+  return declared && volumeFor({ ...group, volumes }, revision, slot, declared).snapshot;
+};
+
 /** The volume that holds a member's data folder, if it is a seed. */
 export const restoredUnder = (
   folder: string | undefined,

@@ -30,6 +30,8 @@ export interface LocalElb extends Kept {
   targetGroups(): readonly TargetGroup[];
   /** Makes a registered target fail its health checks, for a reason, or pass them again (`undefined`). */
   setTarget(arn: string, id: string, failing: string | undefined): void;
+  /** Makes every target fail its health checks while this function returns a reason for its instance. */
+  failWhile(reasonOf: (id: string) => string | undefined): void;
   /** The registered targets and their true states. */
   targets(arn: string): readonly { readonly id: string; readonly state: string }[];
 }
@@ -70,8 +72,11 @@ export function localElb(world: ElbWorld): LocalElb {
     if (found && !world.deleted?.().some((id) => id === arn || id === found.name)) return found;
     throw new TargetGroupNotFoundException({ message: `Target groups '${arn}' not found`, ...client });
   };
-  const healthOf = (group: KeptGroup, target: Target) =>
-    targetHealth(group, target, world.instance(target.id), clock.now());
+  let failureOf = (_id: string): string | undefined => undefined;
+  const healthOf = (group: KeptGroup, target: Target) => {
+    const failing = target.failing ?? failureOf(target.id);
+    return targetHealth(group, { ...target, failing }, world.instance(target.id), clock.now());
+  };
   /** Drops the targets that are no longer registered, and returns the rest. */
   const present = (group: KeptGroup): readonly Target[] => {
     group.targets = group.targets.filter((target) => healthOf(group, target) !== undefined);
@@ -187,6 +192,9 @@ export function localElb(world: ElbWorld): LocalElb {
       changed();
     },
     targetGroups: () => [...groups.values()],
+    failWhile: (reasonOf) => {
+      failureOf = reasonOf;
+    },
     setTarget: (arn, id, failing) => {
       const group = find(arn);
       if (!present(group).some((target) => target.id === id))

@@ -53,6 +53,8 @@ export interface MachineCloud extends Pick<LocalCloud, 'clock' | 'random' | 'kee
     /** Volumes that outlive instances; absent where there are none. */
     volumes?(): readonly Pick<VolumeSight, 'id' | 'attachment' | 'sizeGib'>[];
   };
+  /** Absent where there are no target groups. */
+  readonly elb?: Pick<LocalCloud['elb'], 'failWhile'>;
   /** Clients whose calls are this principal's. */
   clients(principal: string): Pick<Clients, 'ssm'>;
 }
@@ -149,6 +151,8 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
   let badDisks: Record<string, BadDisk> = {};
   const badDiskOf = (id: string) => badDisks[id] ?? badDisks[machines.get(id)?.volume ?? ''];
   const sizeOf = (volume: string | undefined) => ec2.volumes?.().find(({ id }) => id === volume)?.sizeGib;
+
+  cloud.elb?.failWhile((id) => (stopsServer(badDiskOf(id)) ? 'Health checks failed' : undefined));
 
   let isMirrorDown = false;
   /** The machines whose installer has failed, and will try again. */

@@ -42,6 +42,6 @@ export const growthState = (
   // A larger `VolumeSize` would meet the same obstacle, which has its own entry in `status`.
   const held = (why: string) => ({ note: `${has}, and ${why}`, cause: { key: undefined } });
   if (freezeInForce(group, now) !== undefined) return held('grows only after the freeze');
-  if (last?.refused !== undefined) return held('EC2 refuses to enlarge it');
+  if (last?.refused !== undefined) return held('EC2 has refused its last change');
   return isChanging ? changing : { note: `${has}, and grows when EC2 accepts the change` };
 };
