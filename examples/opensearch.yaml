@@ -20,7 +20,7 @@ groups:
             IamInstanceProfile: { Name: node-opensearch-member }
           Subnets: [subnet-1, subnet-2, subnet-3]
           Volumes:
-            data: { Mount: /data, Ebs: { VolumeSize: 20, Encrypted: true } }
+            data: { Mount: /data, Ebs: { VolumeSize: 20 } }
       Flavor:
         Plugin: cluster
         Properties:

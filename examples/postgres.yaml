@@ -15,7 +15,7 @@ groups:
             IamInstanceProfile: { Name: node-postgres-etcd-member }
           Subnets: [subnet-1, subnet-2, subnet-3]
           Volumes:
-            data: { Mount: /var/lib/etcd, Ebs: { VolumeSize: 8, Encrypted: true } }
+            data: { Mount: /var/lib/etcd, Ebs: { VolumeSize: 8 } }
       # Patroni writes all the time, and never compacts. A full etcd allows no failover.
       Flavor: { Plugin: etcd, Properties: { Cluster: postgres-etcd, Compaction: { KeepFor: 1h } } }
   postgres:
@@ -32,7 +32,7 @@ groups:
           Subnets: [subnet-1, subnet-2, subnet-3]
           Volumes:
             # It grows by itself. Before a restore, set VolumeSize to what `holdfast volume ls` shows.
-            data: { Mount: /data, Ebs: { VolumeSize: 20, MaxVolumeSize: 1000, Encrypted: true } }
+            data: { Mount: /data, Ebs: { VolumeSize: 20, MaxVolumeSize: 1000 } }
       Flavor:
         Plugin: postgres
         Properties:

@@ -11,7 +11,7 @@ groups:
           Volumes:
             data:
               Mount: /srv/journal
-              Ebs: { VolumeSize: 100, MaxVolumeSize: 1000, Encrypted: true }   # gp3; it grows by itself, in place
+              Ebs: { VolumeSize: 100, MaxVolumeSize: 1000 }   # gp3; it grows by itself, in place
       Flavor:
         Plugin: vanilla
         Properties:

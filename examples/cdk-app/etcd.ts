@@ -47,7 +47,7 @@ class Etcd extends Stack {
               SecurityGroupIds: [members.securityGroupId],
             },
             Subnets: vpc.publicSubnets.map((it) => it.subnetId),
-            Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20, Encrypted: true } } },
+            Volumes: { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20 } } },
           },
         },
         Flavor: { Plugin: 'etcd', Properties: { Cluster: cluster, Compaction: { KeepFor: '1h' } } },

@@ -35,7 +35,7 @@ class Journal extends Stack {
               SecurityGroupIds: [nodes.securityGroupId],
             },
             Subnets: vpc.publicSubnets.map((it) => it.subnetId),
-            Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20, Encrypted: true } } },
+            Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } },
           },
         },
         Flavor: { Plugin: 'vanilla', Properties: { Init: ['#!/bin/sh', 'date >>/data/launches'] } },

@@ -10,5 +10,5 @@ groups:
           RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small }
           Subnets: [subnet-1, subnet-2]
           Volumes:
-            home: { Mount: /var/lib/jenkins, Ebs: { VolumeSize: 20, Encrypted: true } }
+            home: { Mount: /var/lib/jenkins, Ebs: { VolumeSize: 20 } }
       Flavor: { Plugin: vanilla }

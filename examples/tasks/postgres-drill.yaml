@@ -12,7 +12,7 @@ groups:
             IamInstanceProfile: { Name: node-postgres-drill-member }
           Subnets: [subnet-1]
           Volumes:
-            data: { Mount: /data, Ebs: { VolumeSize: 20, Encrypted: true } }
+            data: { Mount: /data, Ebs: { VolumeSize: 20 } }
       Flavor:
         Plugin: postgres
         Properties:

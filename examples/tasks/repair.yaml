@@ -10,7 +10,7 @@ groups:
           RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small }
           Subnets: [subnet-1]
           Volumes:
-            data: { Mount: /srv/tickets, Ebs: { VolumeSize: 20, Encrypted: true } }
+            data: { Mount: /srv/tickets, Ebs: { VolumeSize: 20 } }
       Flavor:
         Plugin: vanilla
         Properties:

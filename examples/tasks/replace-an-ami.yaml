@@ -10,7 +10,7 @@ groups:
           RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small }
           Subnets: [subnet-1, subnet-2]
           Volumes:
-            data: { Mount: /srv/blog, Ebs: { VolumeSize: 20, Encrypted: true } }
+            data: { Mount: /srv/blog, Ebs: { VolumeSize: 20 } }
       Flavor:
         Plugin: vanilla
         Properties:

@@ -10,7 +10,7 @@ groups:
           RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small, IamInstanceProfile: { Name: leases-member } }
           Subnets: [subnet-1, subnet-2, subnet-3]
           Volumes:
-            data: { Mount: /var/lib/etcd, Ebs: { VolumeSize: 20, Encrypted: true } }
+            data: { Mount: /var/lib/etcd, Ebs: { VolumeSize: 20 } }
       Flavor: { Plugin: etcd }
       Updating:
         Duration: 3m

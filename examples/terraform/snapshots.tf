@@ -24,7 +24,7 @@ module "journal" {
           InstanceType = "t3.micro"
         }
         Subnets = aws_subnet.public[*].id
-        Volumes = { data = { Mount = "/data", Ebs = { VolumeSize = 20, Encrypted = true } } }
+        Volumes = { data = { Mount = "/data", Ebs = { VolumeSize = 20 } } }
       }
     }
     Flavor = { Plugin = "vanilla", Properties = { Init = ["#!/bin/sh", "date >>/data/launches"] } }

@@ -24,5 +24,5 @@ export const DEFAULTS = {
   Spot: { OnDemandBase: 0, Share: '100%', Fallback: true, OnRebalance: 'ignore' },
   Warm: { Size: 1, Ready: 'stopped' },
   Window: { TimeZone: 'UTC' },
-  Ebs: { VolumeType: 'gp3' },
+  Ebs: { VolumeType: 'gp3', Encrypted: true },
 } as const;

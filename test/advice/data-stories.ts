@@ -5,7 +5,7 @@ import { postgresGroup } from '../support/postgres-group.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { rolesIn, spreadLeaderGroup, staleFirst, untagVolume, volumeAt } from '../support/stale-members.js';
 import type { World } from '../support/world.js';
-import { fault, ID, type Stories } from './story.js';
+import { fault, ID, type Stories, start } from './story.js';
 
 const group = spreadLeaderGroup(ID);
 
@@ -83,12 +83,16 @@ export const DATA_STORIES: Stories<DataCause> = {
       steps: ['edit Repair.Grace', 'account volume', `volume forget ${ID}`],
     },
     {
-      group: pets(ID, ['a', 'b'], {
-        flavor: { HealthCheck: { TCP: { Port: 80 } } },
-        instance: { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } },
-        properties: { Repair: { Grace: '3m' } },
-      }),
-      begin: (world, [member]) => {
+      begin: async (world) => {
+        // Without a health check of its own, a pet reports no disks.
+        const TargetGroupARNs = [
+          world.cloud.elb.createTargetGroup({ name: ID, deregistrationDelaySeconds: 0 }),
+        ];
+        const instance = { TargetGroupARNs, Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } };
+        const [member] = await start(
+          world,
+          pets(ID, ['a', 'b'], { instance, properties: { Repair: { Grace: '3m' } } }),
+        );
         world.software().setDisk(member, 'full');
         return { edit: { 'Instance.Properties.Volumes.data.Ebs.VolumeSize': 50 } };
       },

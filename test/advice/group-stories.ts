@@ -272,7 +272,7 @@ export const GROUP_STORIES: Stories<GroupCause> = {
     },
     shows: 'from 10 GiB gp3 to 20 GiB gp3: UnauthorizedOperation',
     staysConverged: true,
-    steps: ['account volume', 'edit Instance.Properties.Volumes.data.Ebs', 'wait'],
+    steps: ['account volume'],
   },
   'at-maximum': {
     group: scaling(),

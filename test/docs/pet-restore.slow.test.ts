@@ -57,8 +57,8 @@ it("encrypts a pet's volume with its data by the steps of backup.md", async () =
     );
     return reader.holdfast(['group', 'commit', 'journal.json', '--wait']);
   };
-  const encrypted = { Encrypted: true, KmsKeyId: KEY };
-  expect(await commit({})).toMatchObject({ exitCode: 0 });
+  const encrypted = { KmsKeyId: KEY };
+  expect(await commit({ Encrypted: false })).toMatchObject({ exitCode: 0 });
   expect((await commit(encrypted)).err).toContain('backup.md#encrypt-a-pets-volume');
   const [[old], [instance]] = [cloud.ec2.volumes(), members('journal')];
   const restore = sectionCommands('backup.md', 'Restore a pet from a snapshot');

@@ -60,6 +60,24 @@ describe('a pet with volumes in a target group', () => {
 });
 
 scenario(
+  'a group with a plain volume keeps its pet, gets encrypted new volumes by default, and may still state false',
+  async (world) => {
+    const db = (names: string[], Ebs: JsonObject = {}) => pets('db', names, { instance: onVolume(Ebs) });
+    const [pet] = await converge(world, db(['a'], { Encrypted: false }));
+    const { Warnings } = await world.commit(db(['a', 'b']));
+    expect(Warnings.join()).toMatch(/vol-\w+ \(a .* is not encrypted as declared.*"Encrypted": false/);
+    await world.settle('db');
+    expect(world.cloud.ec2.volumes().map(({ encrypted }) => encrypted)).toEqual([false, true]);
+    expect((await world.commit(db(['a', 'b'], { Encrypted: false }))).Warnings.join()).not.toContain(
+      'encrypted',
+    );
+    await world.settle('db');
+    expect([world.books.all().length, world.members('db')[0]?.id]).toEqual([2, pet]);
+  },
+  ALONE,
+);
+
+scenario(
   'volume ls calls a volume unused only once it is detached',
   async (world) => {
     const [pet = ''] = await converge(world, pets('db', ['a'], { instance: onVolume() }));

@@ -194,8 +194,9 @@ describe("a pet's disk", () => {
       expect(await problems(world)).toEqual(['disk nearly full']);
     });
 
-  story('does not stop the repair when it is full', async (world) => {
+  story('does not stop the first repair when it is full', async (world) => {
     const [id = ''] = await converge(world, pet(10));
+    await world.advance(600);
     world.software().setDisk(id, 'full');
     await world.advance(130);
     expect(await problems(world)).toEqual(['disk nearly full']);

@@ -17,11 +17,10 @@ export const lacksDeclaredEncryption = (seen: Seen, { encrypted, kmsKey }: Decla
   (encrypted === true && !seen.encrypted) || (kmsKey !== undefined && hasKey(seen, kmsKey) === false);
 
 /**
- * Whether an existing volume allows the change of one key from `old` to `next`. The new document may state what is true of the volume,
- * or take back what was false.
+ * Whether an existing volume allows the change of its declared key from `old` to `next`. The new document may state what is true of the
+ * volume, or take back what was false.
  */
-export const allowsChange = (seen: Seen, key: keyof Declared, old: Declared, next: Declared): boolean => {
-  if (key === 'encrypted') return (next.encrypted === true) === (seen.encrypted === true);
+export const allowsKeyChange = (seen: Seen, old: Declared, next: Declared): boolean => {
   if (next.kmsKey !== undefined) return hasKey(seen, next.kmsKey) === true;
   return old.kmsKey !== undefined && hasKey(seen, old.kmsKey) === false;
 };

@@ -152,8 +152,6 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
   const badDiskOf = (id: string) => badDisks[id] ?? badDisks[machines.get(id)?.volume ?? ''];
   const sizeOf = (volume: string | undefined) => ec2.volumes?.().find(({ id }) => id === volume)?.sizeGib;
 
-  cloud.elb?.failWhile((id) => (stopsServer(badDiskOf(id)) ? 'Health checks failed' : undefined));
-
   let isMirrorDown = false;
   /** The machines whose installer has failed, and will try again. */
   const retrying = new Set<string>();
@@ -363,7 +361,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     if (disk !== undefined) badDisks[kept.volume ?? kept.id] = disk;
     settle();
   };
-  /** A node grows its file systems each minute. Here that happens with each command. */
+  /** A node grows its file systems each minute. Here that happens with each command, and each check of a target. */
   const growDisk = (id: string) => {
     const [kept, disk] = [machines.get(id), badDiskOf(id)];
     if (kept === undefined || disk?.sizeGib === undefined) return;
@@ -372,6 +370,10 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     if (disk.grows) replaceFault(kept, grownDisk(disk, sizeGib));
     else disk.growthFailed = true;
   };
+  cloud.elb?.failWhile((id) => {
+    growDisk(id);
+    return stopsServer(badDiskOf(id)) ? 'Health checks failed' : undefined;
+  });
   const known = (id: string): Kept => {
     const kept = machines.get(id);
     if (kept === undefined || !isRunning(id)) throw new Error(`instance "${id}" is not running`);

@@ -118,7 +118,7 @@ describe('Volumes', () => {
     ],
     [
       'a key without encryption',
-      withData({ Mount: '/data', Ebs: { VolumeSize: 9, KmsKeyId: 'alias/a' } }),
+      withData({ Mount: '/data', Ebs: { VolumeSize: 9, Encrypted: false, KmsKeyId: 'alias/a' } }),
       /Encrypted: must be true/,
     ],
     [

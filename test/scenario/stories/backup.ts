@@ -197,16 +197,16 @@ export const backupScenarios = () =>
             instance: { Volumes: { [name]: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 10, ...ebs } } } },
             properties: { Backup: OFTEN },
           });
-        await world.commit(single('data'));
+        await world.commit(single('data', { Encrypted: false }));
         await world.settle(ID, 3_600);
         await firstBackup(world);
         const from = (await backup(world))?.Newest?.URL ?? '';
-        await expect(world.commit(single('data', { Encrypted: true }))).rejects.toThrow(
+        expect((await world.commit(single('data'))).Warnings.join()).toContain(
           'restore it onto volumes with another name',
         );
         await world.api('Group.Destroy', { ID });
         await world.advance(240);
-        await world.commit(single('restored', { Encrypted: true }));
+        await world.commit(single('restored'));
         await world.settle(ID, 3_600);
         const done = await world.api('Flavor.Restore', { ID, From: from, Confirm: ID });
         expect(done.Reason).toContain(from);

@@ -37,7 +37,8 @@ export const volumes = () =>
     scenario(
       'each commit warns while it is not encrypted as declared, and the claim can be taken back',
       async (world) => {
-        await world.commit(db([A]));
+        const plain = db([A], data({ Encrypted: false }));
+        await world.commit(plain);
         await world.settle('db');
         await world.api('Group.Destroy', { ID: 'db' });
         await world.advance(600);
@@ -48,7 +49,7 @@ export const volumes = () =>
           );
           await world.settle('db');
         }
-        expect((await world.commit(db([A]))).Warnings.join()).not.toContain('encrypted');
+        expect((await world.commit(plain)).Warnings.join()).not.toContain('encrypted');
       },
       { alone: true },
     );
