@@ -42,7 +42,7 @@ groups:
             }
             export name=/holdfast/$HOLDFAST_STACK_TAG/$HOLDFAST_GROUP/ids/mongodb-key
             until key=$(jq -n '{Name: env.name, WithDecryption: true}' | parameters GetParameter | jq -er .Parameter.Value); do
-              openssl rand -hex 48 | jq -R '{Name: env.name, Type: "SecureString", Value: .}' | parameters PutParameter || true
+              openssl rand -hex 48 | jq -R '{Name: env.name, Type: "SecureString", KeyId: env.HOLDFAST_SECRETS_KEY_ARN, Value: .}' | parameters PutParameter || true
               sleep 2
             done
             install -o mongodb -m 400 /dev/null /etc/mongod.key

@@ -70,7 +70,7 @@ groups:
 
             [ "$HOLDFAST_FOUNDS" = 1 ] || exit 0
             keys=$(curl -sSf --retry 60 --retry-delay 1 --retry-connrefused -d '{"secret_shares": 1, "secret_threshold": 1}' 127.0.0.1:8200/v1/sys/init)
-            until jq '{Type: "SecureString", Overwrite: true, Value: tojson}' <<<"$keys" | vault-keys PutParameter; do sleep 2; done
+            until jq '{Type: "SecureString", KeyId: env.HOLDFAST_SECRETS_KEY_ARN, Overwrite: true, Value: tojson}' <<<"$keys" | vault-keys PutParameter; do sleep 2; done
           Members: |
             leader=$(vault-api sys/leader) || exit
             [ -n "$(jq -r .leader_address <<<"$leader")" ] || { echo '{"Quorum": false}'; exit; }

@@ -40,6 +40,7 @@ export function invokeCold(
       [ENVIRONMENT.bucket]: BUCKET,
       [ENVIRONMENT.wakeQueue]: 'wakes',
       [ENVIRONMENT.topic]: 'alarms',
+      [ENVIRONMENT.secretsKey]: 'secrets',
       [ENVIRONMENT.reconcile]: 'holdfast-reconcile',
     },
   });

@@ -20,6 +20,16 @@ resource "aws_iam_role_policy" "etcd_member" {
         Action   = ["ssm:PutParameter"]
         Resource = formatlist("${local.cluster_path}/%s", ["first", "cluster", "manager-token", "ids/*"])
       },
+      {
+        # Without the condition on the parameter, a role that may read all parameters would decrypt every cluster's secrets.
+        Effect   = "Allow"
+        Action   = ["kms:Decrypt", "kms:Encrypt", "kms:GenerateDataKey"]
+        Resource = "*"
+        Condition = {
+          StringEquals = { "kms:ViaService" = "ssm.${data.aws_region.current.region}.amazonaws.com" }
+          StringLike   = { "kms:EncryptionContext:PARAMETER_ARN" = formatlist("${local.cluster_path}/%s", ["manager-token", "ids/*"]) }
+        }
+      },
     ]
   })
 }

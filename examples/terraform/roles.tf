@@ -21,7 +21,7 @@ resource "aws_iam_instance_profile" "node" {
   role        = each.value.name
 }
 
-# What the SSM agent needs. Avoid AmazonSSMManagedInstanceCore: it can read every parameter, including the secrets of clusters.
+# What the SSM agent needs. Avoid AmazonSSMManagedInstanceCore: it can read every parameter that the AWS managed key encrypts.
 resource "aws_iam_role_policy" "agent" {
   for_each = aws_iam_role.node
 

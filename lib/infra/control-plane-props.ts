@@ -68,11 +68,11 @@ export interface ControlPlaneProps {
    */
   readonly encryptionKey?: IKey;
   /**
-   * The KMS key of the secrets that a cluster's nodes share in Parameter Store, such as join tokens.
+   * The KMS key of the secrets that a cluster's nodes share in Parameter Store, such as join tokens and passwords.
    *
-   * Each `NodeRole` in `nodeRoles` may use the key for its own cluster; other roles need their own permission. The key
-   * outlives the stack, as the node role does. Existing clusters keep their key until their tokens are rotated.
-   * @default the AWS managed key, with which anyone who may read a parameter can decrypt it
+   * Its policy must admit the account. It is retained, because clusters outlive the stack. An existing secret keeps its
+   * key until it is written again.
+   * @default a new key
    */
   readonly secretsEncryptionKey?: IKey;
   /**

@@ -17,7 +17,7 @@ const AT_ONCE = 5;
 export interface DocumentsProps {
   readonly bundles?: string;
   /** Encrypts the secrets that the scripts write. */
-  readonly secretsEncryptionKey?: IKey;
+  readonly secretsKey: IKey;
 }
 
 interface Made {
@@ -37,13 +37,14 @@ export class Documents extends Construct {
 
   constructor(scope: Construct, id: string, props: DocumentsProps) {
     super(scope, id);
-    const { bundles, secretsEncryptionKey: key } = props;
+    const built = builtDocuments(props.bundles);
+    const writers = built.filter(mayWriteSecrets).map(({ name }) => name);
     refuseName(Stack.of(this).stackName);
     this.#prefix = prefixOf(this);
     const documents: CfnDocument[] = [];
-    this.#made = withSharedText(this, builtDocuments(bundles)).map(({ name, kind, content }) => {
+    this.#made = withSharedText(this, built).map(({ name, kind, content }) => {
       const document = new CfnDocument(this, pascal(name), {
-        content: key && kind === 'act' ? withSecretsKey(content, key) : content,
+        content: writers.includes(name) ? withSecretsKey(content, props.secretsKey) : content,
         documentFormat: 'JSON',
         documentType: 'Command',
         targetType: '/AWS::EC2::Instance',
@@ -131,6 +132,9 @@ const withCommands = (
     inputs: { ...inputs, runCommand: change(inputs.runCommand) },
   })),
 });
+
+const mayWriteSecrets = ({ content }: BuiltDocument): boolean =>
+  JSON.stringify(content).includes('SecretsKey');
 
 /**
  * Puts the key's ARN at the top of a script. It cannot be a new parameter, because commands of one release must work

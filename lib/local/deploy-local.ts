@@ -26,6 +26,7 @@ import type { NodeDocument } from '../ports/flavor.js';
 import type { Handler } from './lambda/invoke-function.js';
 import type { LocalCloud } from './local-cloud.js';
 import { arnOf } from './place.js';
+import { withSecretsKey } from './ssm/secrets-key.js';
 import { stateMachineArn } from './states/local-states.js';
 
 /** One control plane in the local cloud: the names that its functions read from their environment. */
@@ -71,6 +72,7 @@ export const deployLocal = async (
     visibilityTimeoutSeconds: WAKE_VISIBILITY_SECONDS,
     redrive: { deadLetterQueue: deadLetters, maxReceiveCount: WAKE_MAX_RECEIVES },
   });
+  const secretsKey = arnOf('kms', `key/${named('secrets')}`);
   const environment = {
     [ENVIRONMENT.stack]: stack,
     [ENVIRONMENT.table]: table,
@@ -78,6 +80,7 @@ export const deployLocal = async (
     [ENVIRONMENT.wakeQueue]: url,
     [ENVIRONMENT.reconcile]: named('reconcile'),
     [ENVIRONMENT.topic]: cloud.createTopic(named('alarms')),
+    [ENVIRONMENT.secretsKey]: secretsKey,
     [ENVIRONMENT.rollingUpdate]: stateMachineArn(named('rolling-update')),
     [ENVIRONMENT.documents]: JSON.stringify(
       Object.fromEntries(documents.map(({ name }) => [name, named(name)])),
@@ -102,7 +105,8 @@ export const deployLocal = async (
     ]);
     return { [ENVIRONMENT.instancePlugins]: JSON.stringify(Object.fromEntries(arns)) };
   };
-  for (const document of documents) cloud.ssm.putDocument(named(document.name), document);
+  for (const document of documents)
+    cloud.ssm.putDocument(named(document.name), withSecretsKey(document, secretsKey));
   for (const name of FUNCTIONS) {
     const { timeoutSeconds, memoryMegabytes } = FUNCTION_SHAPES[name];
     const principal = named(name);

@@ -29,6 +29,11 @@ output "alarm_topic_arn" {
   value       = aws_cloudformation_stack.this.outputs["AlarmTopic"]
 }
 
+output "secrets_key_arn" {
+  description = "ARN of the KMS key that encrypts the secrets of clusters. It outlives the stack."
+  value       = aws_cloudformation_stack.this.outputs["SecretsKey"]
+}
+
 output "config_bucket" {
   description = "Name of the config bucket."
   value       = aws_cloudformation_stack.this.outputs["ConfigBucket"]

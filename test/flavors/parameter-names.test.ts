@@ -27,7 +27,9 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 
 it('deletes with a cluster every parameter that a script writes', () => {
   const written = scripts.flatMap(({ file, code }) =>
-    [...code.matchAll(/\b(?:put_parameter|create_parameter|put_in_time|must_put) "([^"]+)"/g)].flatMap(
+    [
+      ...code.matchAll(/\b(?:put_parameter|put_secret|create_parameter|put_in_time|must_put) "([^"]+)"/g),
+    ].flatMap(
       // A wrapper passes its arguments on.
       ([, name = '']) =>
         /^\$[@1]$/.test(name)
@@ -40,7 +42,7 @@ it('deletes with a cluster every parameter that a script writes', () => {
 });
 
 describe('a real node of the tests', () => {
-  const write = (name: string) =>
+  const write = (name: string, more = {}) =>
     nodeAuthoriser(
       'Shop',
       () => 'node-db-member',
@@ -48,7 +50,7 @@ describe('a real node of the tests', () => {
       principal: 'node/i-0abc',
       service: 'SSM',
       operation: 'PutParameter',
-      input: { Name: `/holdfast/Shop/db/${name}` },
+      input: { Name: `/holdfast/Shop/db/${name}`, ...more },
     });
 
   it('may write each parameter that an example names as its own', () => {
@@ -57,6 +59,14 @@ describe('a real node of the tests', () => {
     );
     expect(names).toContain('ids/mongodb-key');
     expect(names.filter((name) => write(name) !== 'allow')).toEqual([]);
+  });
+
+  it("may write a secret only with the control plane's key", () => {
+    const KeyId = 'arn:aws:kms:eu-west-1:123456789012:key/0b1c';
+    expect(write('ids/ca.key', { Type: 'SecureString', KeyId })).toBe('allow');
+    expect(write('ids/ca.key', { Type: 'SecureString' })).toEqual({
+      denied: expect.stringContaining('needs the control plane'),
+    });
   });
 
   it('may write no other parameter that a destroy would keep', () => {

@@ -4,6 +4,7 @@ import { shellFile } from '../../lib/flavors/shell-file.js';
 export const file = (name: string) => shellFile(import.meta.url, `../../lib/flavors/${name}`);
 export const FUNCTIONS = [
   'node/node.sh',
+  'node/secret.sh',
   'node/lookup.sh',
   'node/certificates.sh',
   'zookeeper/member.sh',

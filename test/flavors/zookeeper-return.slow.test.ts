@@ -7,6 +7,7 @@ import { shellFile } from '../../lib/flavors/shell-file.js';
 
 const SCRIPTS = [
   'node/node.sh',
+  'node/secret.sh',
   'node/kept.sh',
   'node/certificates.sh',
   'zookeeper/member.sh',

@@ -271,6 +271,7 @@ describe('names', () => {
       'GroupApiDestroyAlias',
       'GroupApiFunction',
       'GroupApiReadAlias',
+      'SecretsKey',
       'StackTag',
     ]);
   });

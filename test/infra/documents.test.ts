@@ -36,11 +36,19 @@ describe('the documents', () => {
     }
   });
 
-  it('are deployed exactly as they were built, although the template stores shared functions once', () => {
+  it('are deployed as they were built, with the key if they write secrets, although the template stores shared functions once', () => {
     const { template, values } = synthesized();
-    expect(made().map(([, it]) => values.resolve(it.Properties?.Content))).toEqual(
+    const key = `"SecretsKey='${synthesized().environmentOf('reconcile').HOLDFAST_SECRETS_KEY_ARN}'",`;
+    const deployed = made().map(([, it]) => JSON.stringify(values.resolve(it.Properties?.Content)));
+    expect(deployed.map((it) => JSON.parse(it.replace(key, '')))).toEqual(
       builtDocuments(all).map(({ content }) => content),
     );
+    expect(
+      all
+        .filter((_, index) => deployed[index]?.includes(key))
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(['kubernetes-rotate', 'swarm-recover', 'swarm-rotate']);
     const shared = Object.values(template.Mappings?.[`Scripts${PLANE}`]?.sh ?? {}).map(String);
     expect(shared.length).toBeGreaterThan(0);
     expect(shared.length).toBeLessThanOrEqual(200);

@@ -1,13 +1,18 @@
 import { App, RemovalPolicy, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
+import { SecurityGroup } from 'aws-cdk-lib/aws-ec2';
+import type { IRole } from 'aws-cdk-lib/aws-iam';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { describe, expect, it } from 'vitest';
 import { FUNCTIONS } from '../../lib/core/deployment.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import type { ClusterRole } from '../../lib/infra/iam/cluster-statements.js';
 import { NodeRole } from '../../lib/infra/node-role.js';
+import { Software } from '../../lib/infra/stateful/software.js';
 import { TemplateValues } from '../../lib/local/account/template-values.js';
+import { callsAllowedBy } from '../support/iam/node-policy.js';
 import { judge, readStatements } from '../support/iam/policy.js';
+import { COMMANDS, membersOf, statefulApp } from '../support/stateful-app.js';
 import { fakeBundles, logicalIdOf, PLACE, synthesizedFrom } from '../support/synthesized.js';
 
 const ROLES = ['manager', 'worker', 'member', 'client'] as const satisfies readonly ClusterRole[];
@@ -65,12 +70,12 @@ describe('a customer key for cluster secrets', () => {
     expect(may('Shop', 'manager', 'Decrypt', 'swarm-2/manager-token')).toBe(false);
   });
 
-  it('encrypts for a node what its role may write, and no other key does', () => {
+  it('encrypts for a node what its role may write, and nothing else', () => {
     expect(may('Shop', 'manager', 'Encrypt', 'worker-token')).toBe(true);
     expect(may('Shop', 'manager', 'GenerateDataKey', 'worker-token')).toBe(true);
     expect(may('Shop', 'member', 'Encrypt', 'manager-token')).toBe(true);
     expect(may('Shop', 'worker', 'Encrypt', 'worker-token')).toBe(false);
-    expect(may('Shop', 'manager', 'Encrypt', 'worker-token', OTHER_KEY)).toBe(false);
+    expect(may('Shop', 'manager', 'Encrypt', 'swarm-2/worker-token')).toBe(false);
   });
 
   it("cannot be used by another control plane's nodes, or by the functions", () => {
@@ -97,9 +102,85 @@ describe('a customer key for cluster secrets', () => {
     expect(linesOf('SwarmLook').slice(0, 2)).toEqual(['#!/bin/bash', "Path='{{ Path }}'"]);
   });
 
-  it('is retained with the node role when the stack is deleted, because clusters outlive it', () => {
-    const kept = { DeletionPolicy: 'RetainExceptOnCreate' };
-    deployed(RemovalPolicy.DESTROY).template.hasResource('AWS::KMS::Key', kept);
-    deployed().template.hasResource('AWS::KMS::Key', { DeletionPolicy: 'Retain' });
+  it('is retained when the stack is deleted, because clusters outlive it', () => {
+    const { template } = deployed(RemovalPolicy.DESTROY);
+    template.resourceCountIs('AWS::KMS::Key', 1);
+    template.hasResource('AWS::KMS::Key', { DeletionPolicy: 'Retain' });
+  });
+});
+
+describe("the control plane's own key", () => {
+  const { stack, vpc, controlPlane, group } = statefulApp({ removalPolicy: RemovalPolicy.DESTROY });
+  const etcd = group('etcd');
+  const software = Software.postgres({ version: 17, etcd, database: 'shop' });
+  const postgres = group('postgres', { software, members: membersOf(3, 20) });
+  const own = group('own', {
+    software: Software.cluster({
+      quorum: 'leader',
+      port: 1,
+      memberPorts: [],
+      commands: COMMANDS,
+      memberParameters: ['/own/*'],
+    }),
+    members: membersOf(3, 30),
+  });
+  const { connections } = new SecurityGroup(stack, 'Clients', { vpc });
+  const [client, admin] = [new NodeRole(stack, 'Client'), new NodeRole(stack, 'Admin')];
+  const wide = new NodeRole(stack, 'Wide', { readsParameters: ['/*'] });
+  postgres.allowClient({ connections, grantPrincipal: client.role });
+  postgres.allowAdmin({ connections, grantPrincipal: admin.role });
+  const { template, values } = synthesizedFrom(stack, controlPlane);
+  const keyId = logicalIdOf(controlPlane.secretsKey);
+  const KeyId = values.text({ 'Fn::GetAtt': [keyId, 'Arn'] });
+  const SECRETS = [
+    ...['ca.key', 'client.key'].map((it) => `/holdfast/Prod/etcd/ids/${it}`),
+    ...['password', 'ca.pem', 'app-password', 'admin-password'].map((it) => `/postgres/Prod/postgres/${it}`),
+    '/own/secret',
+  ];
+  /** The secrets that a role may use, although it also has every right in Parameter Store. */
+  const usedBy = (role: IRole, operation: string) => {
+    const id = logicalIdOf(role);
+    const attached = Object.values(template.Resources)
+      .filter(
+        (it) => it.Type === 'AWS::IAM::Policy' && JSON.stringify(it.Properties?.Roles).includes(`"${id}"`),
+      )
+      .map((it) => it.Properties);
+    const statements = [
+      ...[template.Resources[id]?.Properties?.Policies, attached]
+        .flat()
+        .map((it) => values.resolve(Object(it).PolicyDocument)),
+      { Statement: { Effect: 'Allow', Action: 'ssm:*', Resource: '*' } },
+    ].flatMap(readStatements);
+    const may = callsAllowedBy(statements, {
+      secureStrings: () => new Map(SECRETS.map((it) => [it, KeyId])),
+    });
+    return SECRETS.filter((Name) =>
+      may(operation, { Name, WithDecryption: true, Type: 'SecureString', KeyId }),
+    ).map((it) => it.replace(/^.*\//, ''));
+  };
+
+  it('rotates, has no alias, is an output, and outlives even a stack that deletes everything else', () => {
+    expect(template.Resources[keyId]).toMatchObject({
+      DeletionPolicy: 'Retain',
+      UpdateReplacePolicy: 'Retain',
+      Properties: { EnableKeyRotation: true },
+    });
+    expect(JSON.stringify(template)).not.toContain('AWS::KMS::Alias');
+    expect(template.Outputs).toMatchObject({
+      HoldfastSecretsKey: { Value: { 'Fn::GetAtt': [keyId, 'Arn'] } },
+    });
+  });
+
+  it('opens to each member and client only its own secrets', () => {
+    const ofPostgres = ['password', 'ca.pem', 'app-password', 'admin-password'];
+    expect(usedBy(etcd.role, 'GetParameter')).toEqual(['ca.key', 'client.key']);
+    expect(usedBy(postgres.role, 'GetParameter')).toEqual(['client.key', ...ofPostgres]);
+    expect(usedBy(postgres.role, 'PutParameter')).toEqual(ofPostgres);
+    expect(usedBy(own.role, 'PutParameter')).toEqual(['secret']);
+    expect(usedBy(client.role, 'GetParameter')).toEqual(['app-password']);
+    expect(usedBy(client.role, 'PutParameter')).toEqual([]);
+    expect(usedBy(admin.role, 'GetParameter')).toEqual(['admin-password']);
+    expect(usedBy(wide.role, 'GetParameter')).toEqual([]);
+    expect(usedBy(controlPlane.nodeRole.role, 'GetParameter')).toEqual([]);
   });
 });

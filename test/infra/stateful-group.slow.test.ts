@@ -393,6 +393,9 @@ describe('Software.postgres', () => {
         ?.toSorted()
         .filter((it, at, all) => it !== all[at - 1]),
     ).toEqual([
+      '"kms:Decrypt',
+      '"kms:EncryptionContext',
+      '"kms:ViaService',
       '"ssm:GetParameter',
       '"ssm:GetParameters',
       'parameter/postgres/Prod/db/app-password',
@@ -432,10 +435,9 @@ describe('Software.postgres', () => {
       { caCertificate: '/postgres/Prod/old/ca.crt' },
     ]);
     expect(specsOf(stack).db.Flavor.Properties.Packages).toEqual(['postgresql-17-pgvector']);
-    expect(JSON.stringify(resourcesOf(stack, 'Policy', 'Ops')).match(/parameter\/[^"]*/g)).toEqual([
-      'parameter/postgres/Prod/db/admin-password',
-      'parameter/postgres/Prod/db/ca.crt',
-    ]);
+    expect([
+      ...new Set(JSON.stringify(resourcesOf(stack, 'Policy', 'Ops')).match(/parameter\/[^"]*/g)),
+    ]).toEqual(['parameter/postgres/Prod/db/admin-password', 'parameter/postgres/Prod/db/ca.crt']);
     const rules = resourcesOf(stack, 'SecurityGroupIngress').filter((it) =>
       /Admins/.test(JSON.stringify(it)),
     );

@@ -43,19 +43,24 @@ describeOnMoto('instances with Systems Manager and Spot interruptions', (step, s
     network = await makeNetwork(account);
   });
 
-  step('rotated tokens are encrypted with the customer key', async () => {
-    const keysOfTokens = async () => {
-      const names = 'Key=Name,Option=BeginsWith,Values=/holdfast/Shop/swarm/';
-      const shown = ['--query', "Parameters[?ends_with(Name, '-token')].KeyId", '--output', 'text'];
-      const keys = await account.aws('ssm', 'describe-parameters', '--parameter-filters', names, ...shown);
-      return keys.split(/\s+/);
-    };
-    await account.npx('cdk', 'deploy', '-a', APP, '-c', 'swarm=yes', '-c', 'key=yes');
-    expect(await keysOfTokens()).toEqual(['alias/aws/ssm', 'alias/aws/ssm']);
-    await holdfast('flavor', 'rotate-tokens', MANAGERS);
-    const key = await account.output('Shop', 'SecretsKey');
-    expect(await keysOfTokens()).toEqual([key, key]);
-  });
+  step(
+    "tokens are encrypted with the control plane's key, and after a rotation with the user's own",
+    async () => {
+      const keysOfTokens = async () => {
+        const names = 'Key=Name,Option=BeginsWith,Values=/holdfast/Shop/swarm/';
+        const shown = ['--query', "Parameters[?ends_with(Name, '-token')].KeyId", '--output', 'text'];
+        const keys = await account.aws('ssm', 'describe-parameters', '--parameter-filters', names, ...shown);
+        return keys.split(/\s+/);
+      };
+      const first = await account.output('Shop', 'SecretsKey');
+      await account.npx('cdk', 'deploy', '-a', APP, '-c', 'swarm=yes', '-c', 'key=yes');
+      expect(await keysOfTokens()).toEqual([first, first]);
+      await holdfast('flavor', 'rotate-tokens', MANAGERS);
+      const key = await account.output('Shop', 'SecretsKey');
+      expect(key).not.toBe(first);
+      expect(await keysOfTokens()).toEqual([key, key]);
+    },
+  );
 
   step('a manager that is terminated leaves the list of members, and is replaced', async () => {
     const [victim = ''] = await account.members('Shop', MANAGERS);

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { InstanceId } from '../../lib/core/base/ids.js';
 import type { HealthReport } from '../../lib/core/member/instance.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
+import { shellFile } from '../../lib/flavors/shell-file.js';
 import { vanilla } from '../../lib/flavors/vanilla/index.js';
 import type { Flavor } from '../../lib/ports/flavor.js';
 import { cattle, pets } from '../support/scenario/scenario-specs.js';
@@ -122,7 +123,7 @@ describeOnNodes('real nodes', () => {
     const written = await onNode(
       world,
       boss,
-      `put_parameter ${PATH}/manager-token m-secret && put_parameter ${PATH}/worker-token w-secret && create_parameter ${PATH}/first ${boss}; create_parameter ${PATH}/first ${boss}; echo $?; parameters_under ${PATH}`,
+      `${shellFile(import.meta.url, '../../lib/flavors/node/secret.sh')}\nSecretsKey='${world.plane.secretsKey}'; put_secret ${PATH}/manager-token m-secret && put_secret ${PATH}/worker-token w-secret && create_parameter ${PATH}/first ${boss}; create_parameter ${PATH}/first ${boss}; echo $?; parameters_under ${PATH}`,
     );
     expect(written.stdout.split('\n')).toEqual(
       expect.arrayContaining(['3', `${PATH}/first ${boss}`, `${PATH}/manager-token m-secret`]),

@@ -10,7 +10,7 @@ const nothing = () => {};
 
 /** A runtime over a table that calls no AWS service and starts no pass, for tests that run thousands of commands. */
 export const directRuntime = ({ cloud, clock }: LocalPlane, table: MemoryTable): Runtime => {
-  const names = (['stack', 'table', 'bucket', 'wakeQueue', 'topic'] as const).map((name) => [
+  const names = (['stack', 'table', 'bucket', 'wakeQueue', 'topic', 'secretsKey'] as const).map((name) => [
     ENVIRONMENT[name],
     'holdfast',
   ]);

@@ -1,6 +1,6 @@
 # needs: ../node/node.sh ../node/kept.sh ../node/lookup.sh state.sh
 # Runs the user's Init once this member may start: it has returned with its data, its address takes part in the founding, or the
-# control plane has admitted it. Settings: Path, Peers, DataDir, and the file `Init`.
+# control plane has admitted it. Settings: Path, Peers, DataDir, SecretsKey, and the file `Init`.
 exec >>/var/log/holdfast.log 2>&1
 needs_curl
 # `metadata` retries for eight minutes. An instance without that service has no credentials either, and needs a replacement.
@@ -12,7 +12,7 @@ run_init() {
   export HOLDFAST_STALE=0
   [ "$Origin $Release" != 'returned stale' ] || HOLDFAST_STALE=1
   local name=${Path#/holdfast/}
-  HOLDFAST_STACK_TAG=${name%/*} HOLDFAST_GROUP=${name##*/} HOLDFAST_FOUNDS=$1 HOLDFAST_RESTORED=${2:-0} "$Init" </dev/null
+  HOLDFAST_STACK_TAG=${name%/*} HOLDFAST_GROUP=${name##*/} HOLDFAST_SECRETS_KEY_ARN=${SecretsKey-} HOLDFAST_FOUNDS=$1 HOLDFAST_RESTORED=${2:-0} "$Init" </dev/null
 }
 
 # Data of a member that was interrupted while founding belongs to no cluster yet.

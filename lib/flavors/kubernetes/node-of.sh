@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/lookup.sh
+# needs: ../node/node.sh ../node/lookup.sh ../node/secret.sh
 # Shared by the boot script and the documents. Needs `Path`, the prefix of the cluster's parameters.
 
 Done=/var/lib/holdfast/kubernetes
@@ -46,7 +46,7 @@ kind: ClusterConfiguration
 kubernetesVersion: $(kubeadm version -o short)
 CONFIG
   timeout 60 kubeadm init phase upload-certs --upload-certs --skip-certificate-key-print --config "$config" 2>&1 | masked
-  [ "${PIPESTATUS[0]}" = 0 ] && put_parameter "$Path/worker-token" "$token sha256:$hash" && put_parameter "$Path/manager-token" "$token sha256:$hash $key"
+  [ "${PIPESTATUS[0]}" = 0 ] && put_secret "$Path/worker-token" "$token sha256:$hash" && put_secret "$Path/manager-token" "$token sha256:$hash $key"
   local result=$?
   rm -f "$config"
   return "$result"

@@ -11,8 +11,6 @@ publish_position() {
 }
 
 # put_in_time ARGUMENT...: an unreachable Parameter Store would take two minutes, and the drain could then time out after a clean stop.
-# `declare -f` keeps every function in the built script, and one of them reads `Peers`.
-: "${Peers:=}"
 put_in_time() { timeout 15 bash -c "$(declare -f)"'; put_parameter "$@"' - "$@"; }
 
 stop_for_good() {

@@ -29,7 +29,7 @@ text() {
 
 # share FILE [String]: creates a parameter from FILE, a SecureString by default. If the parameter exists, its value replaces FILE.
 share() {
-  create_parameter "$Path/ids/$1" "$(text "$1")" "${2:-SecureString${SecretsKey:+\",\"KeyId\":\"$SecretsKey}}"
+  create_parameter "$Path/ids/$1" "$(text "$1")" "${2:-SecureString\",\"KeyId\":\"${SecretsKey-}}"
   case $? in 0) ;; 3) rm "$1" && pem "$1" ;; *) return 1 ;; esac
 }
 

@@ -102,9 +102,9 @@ parameter() {
   json_field Value <<<"$answer"
 }
 
-# put_parameter NAME VALUE [String]: creates or overwrites a parameter. The default is a SecureString, encrypted with `SecretsKey` if set.
+# put_parameter NAME VALUE TYPE: creates or overwrites a parameter.
 put_parameter() {
-  ssm PutParameter "{\"Name\":\"$1\",\"Value\":\"$2\",\"Type\":\"${3:-SecureString${SecretsKey:+\",\"KeyId\":\"$SecretsKey}}\",\"Overwrite\":true}" >/dev/null
+  ssm PutParameter "{\"Name\":\"$1\",\"Value\":\"$2\",\"Type\":\"$3\",\"Overwrite\":true}" >/dev/null
 }
 
 # create_parameter NAME VALUE [TYPE]: returns 0 if this call created the parameter, 3 if it already existed, 1 on any other error.

@@ -8,7 +8,7 @@ export interface ScriptFile {
 const NEEDS = '# needs: ';
 const NOTHING = 'nothing';
 const INCLUDE = /^# include: (\S+)\n/gm;
-const LISTS_FUNCTIONS = /\b(?:declare|typeset) -[a-z]?[fF]|\bcompgen -A/;
+const LISTS_FUNCTIONS = /\b(?:declare|typeset) -[a-z]?F|\bcompgen -A/;
 
 /** The files that a script names in its first line, relative to itself: `# needs: ../node/node.sh remove.sh`, or `# needs: nothing`. */
 export function needsOf({ url, text }: ScriptFile): readonly URL[] {
@@ -34,7 +34,8 @@ export function withNeeds(scripts: URL | readonly URL[], read: Read): readonly S
 }
 
 /**
- * Joins files to one script, without comments and without the functions that it cannot call. A text that lists functions may call all.
+ * Joins files to one script, without comments and without the functions that it cannot call. A text that lists the names of functions may
+ * call all. `declare -f` only copies them into a program, and the text names the one that the program calls.
  * The template's size is limited, so a function also loses its indentation, unless it has a directive for shellcheck.
  */
 export function buildScript(files: readonly ScriptFile[]): string {
@@ -48,8 +49,6 @@ export function buildScript(files: readonly ScriptFile[]): string {
 /**
  * Joins scripts and their needs as `buildScript` does, but without any indentation, because user data is limited. A line
  * `# include: x.sh` of a here-document becomes that script, built in the same way.
- *
- * Here `declare -f` keeps no function: a boot script copies its functions into a program, and names the one that the program calls.
  */
 export function buildCompactScript(scripts: readonly URL[], read: Read): string {
   return calledUnits(withNeeds(scripts, read).flatMap(unitsOf))

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh
+# needs: ../node/node.sh ../node/secret.sh
 # Shared by the boot script and the documents. Needs `Path`, the prefix of the cluster's parameters.
 
 # engine ARGUMENTS...: runs docker for at most `Moment` seconds.
@@ -18,7 +18,7 @@ answers() { timeout "${3:-3}" bash -c "</dev/tcp/$1/$2" 2>/dev/null; }
 share_tokens() {
   local role token
   for role in manager worker; do
-    token=$(engine swarm join-token -q "$role") && put_parameter "$Path/$role-token" "$token" || return
+    token=$(engine swarm join-token -q "$role") && put_secret "$Path/$role-token" "$token" || return
   done
 }
 

@@ -7,6 +7,7 @@ import type { MachineFaults } from '../faults/machine-faults.js';
 import type { LocalCloud } from '../local-cloud.js';
 import { agentFailed } from '../ssm/agent.js';
 import type { ManagedNode, Nodes } from '../ssm/commands.js';
+import { secretsKeyOf } from '../ssm/secrets-key.js';
 import { clusterModel, type InitRun } from './cluster.js';
 import { containerdModel } from './containerd.js';
 import {
@@ -297,7 +298,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       if (kept.hasEnded) return keeper.changed();
       for (const software of softwareOf(sight.userData)) {
         const model = softwares.find(({ flavors }) => flavors.includes(software.flavor));
-        const machine = withKey(place, software.settings);
+        const machine = withKey(place, software.settings.SecretsKey);
         await model?.boot({ machine, software, isUnderWay });
       }
       kept.ready = isUnderWay() && !kept.hasEnded;
@@ -425,7 +426,10 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
           stdout: '',
           stderr: `${expiredLine(values.Deadline, String(nodeTime))}\n`,
         };
-      const machine = withKey({ id, address: sight.privateIp, zone: sight.zone }, values);
+      const machine = withKey(
+        { id, address: sight.privateIp, zone: sight.zone },
+        secretsKeyOf(delivery.document),
+      );
       const answer = answers.find(([name]) => document === name || document.endsWith(`-${name}`))?.[1];
       if (answer === undefined)
         return { exitCode: 127, stdout: '', stderr: `${document}: no model knows this document` };
@@ -496,8 +500,8 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
   };
 };
 
-/** Both boot scripts and documents set `SecretsKey` if there is a customer key. */
-const withKey = (machine: Machine, { SecretsKey }: Readonly<Record<string, string>>): Machine =>
+/** A script that writes secrets sets `SecretsKey`. */
+const withKey = (machine: Machine, SecretsKey: string | undefined): Machine =>
   SecretsKey === undefined ? machine : { ...machine, secretsKey: SecretsKey };
 
 const CANNOT_INSTALL = 'holdfast: cannot install its server yet; see /var/log/holdfast.log\n';

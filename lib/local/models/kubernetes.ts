@@ -60,7 +60,7 @@ export const kubernetesModel = (site: Site): SoftwareModel => {
     await site.parameters(machine).put(`${path}/worker-token`, `${token} hash`);
   };
   const announce = (machine: Machine, path: string) =>
-    site.parameters(machine).put(`${path}/managers/${machine.id}`, machine.address);
+    site.parameters(machine).put(`${path}/managers/${machine.id}`, machine.address, 'SecureString');
 
   const found = async (machine: Machine, path: string): Promise<void> => {
     const parameters = site.parameters(machine);

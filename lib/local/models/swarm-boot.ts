@@ -22,7 +22,7 @@ export const swarmBoot = (world: SwarmWorld): SoftwareModel['boot'] => {
     }
     await parameters.put(`${path}/manager-token`, swarm.tokens.manager);
     await parameters.put(`${path}/worker-token`, swarm.tokens.worker);
-    await parameters.put(`${path}/managers/${machine.id}`, machine.address);
+    await parameters.put(`${path}/managers/${machine.id}`, machine.address, 'SecureString');
     // The ID is written last, because the other nodes wait for it.
     await parameters.create(`${path}/cluster`, swarm.id);
   };
@@ -60,7 +60,7 @@ export const swarmBoot = (world: SwarmWorld): SoftwareModel['boot'] => {
       const swarm = world.homeOf(machine.id)?.swarm;
       if (swarm === undefined) return 'again';
       if (role === 'manager') {
-        await site.parameters(machine).put(`${path}/managers/${machine.id}`, machine.address);
+        await site.parameters(machine).put(`${path}/managers/${machine.id}`, machine.address, 'SecureString');
         swarm.heartbeatMs = heartbeatMs(heartbeat) ?? swarm.heartbeatMs;
       }
       world.done(machine.id);

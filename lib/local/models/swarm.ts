@@ -135,6 +135,7 @@ export const swarmModel = (site: Site): SoftwareModel => {
   });
 
   const rotate = asManager(async (swarm, machine, { Path = '' }) => {
+    await shareTokens(swarm, machine, Path);
     swarm.tokens = newTokens(site);
     site.changed();
     await shareTokens(swarm, machine, Path);
@@ -160,11 +161,18 @@ export const swarmModel = (site: Site): SoftwareModel => {
     swarm.leadership = { kind: 'leads', leader: node.id, since: site.clock.now() };
     site.changed();
     await parameters.put(`${Path}/first`, machine.id, 'String');
-    await parameters.put(`${Path}/managers/${machine.id}`, machine.address);
-    await shareTokens(swarm, machine, Path);
+    await parameters.put(`${Path}/managers/${machine.id}`, machine.address, 'SecureString');
+    let stderr = '';
+    for (const [role, token] of Object.entries(swarm.tokens)) {
+      const name = `${Path}/${role}-token`;
+      if ((await parameters.get(name).catch(() => undefined)) === token) continue;
+      await parameters.put(name, token).catch(() => {
+        stderr += `holdfast: warning: cannot write the ${role} token\n`;
+      });
+    }
     for (const instance of (await parameters.under(`${Path}/managers`)).keys())
       if (instance !== machine.id) await forget(machine, Path, instance);
-    return DONE;
+    return { ...DONE, stderr };
   };
 
   return {

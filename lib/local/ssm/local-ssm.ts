@@ -17,6 +17,8 @@ export interface LocalSsm extends Kept {
   putDocument(name: string, document: NodeDocument): void;
   /** A parameter's value, as EC2 resolves `resolve:ssm:` images. */
   value(name: string): string | undefined;
+  /** The KMS key of each SecureString, by name; `undefined` for `aws/ssm`. */
+  secureStrings(): ReadonlyMap<string, string | undefined>;
 }
 
 export interface SsmWorld {
@@ -61,6 +63,7 @@ export function localSsm(world: SsmWorld): LocalSsm {
     },
     putDocument: own.put,
     value: store.value,
+    secureStrings: store.secureStrings,
     snapshot: store.snapshot,
     restore: store.restore,
   };

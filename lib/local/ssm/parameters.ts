@@ -19,6 +19,8 @@ interface StoredParameter {
   readonly name: string;
   readonly value: string;
   readonly type: string;
+  /** The KMS key of a SecureString; absent for `aws/ssm`. */
+  readonly key?: string | undefined;
   readonly version: number;
   readonly at: Instant;
 }
@@ -64,11 +66,15 @@ export function parameters(world: ParameterWorld) {
     if (known && !input.Overwrite) {
       throw new ParameterAlreadyExists({ message: 'the parameter already exists: set Overwrite', ...failed });
     }
+    if (input.KeyId === '') throw validation('the KeyId is empty');
+    if (input.KeyId !== undefined && (input.Type ?? known?.type) !== 'SecureString')
+      throw validation('KeyId is required for SecureString type parameter only.');
     const version = (known?.version ?? 0) + 1;
     stored.set(name, {
       name,
       value,
       type: input.Type ?? known?.type ?? 'String',
+      key: input.KeyId,
       version,
       at: world.clock.now(),
     });
@@ -104,6 +110,12 @@ export function parameters(world: ParameterWorld) {
   return {
     ...kept,
     value: (name: string) => read(name)?.value,
+    secureStrings: (): ReadonlyMap<string, string | undefined> =>
+      new Map(
+        [...stored.values()]
+          .filter(({ type }) => type === 'SecureString')
+          .map(({ name, key }) => [name, key]),
+      ),
     operations: {
       PutParameter: put,
       GetParameter: (input: GetParameterCommandInput) => {

@@ -31,9 +31,9 @@ const drainOrder = (id: string): DrainOrder => ({
   reason: 'surplus',
 });
 
-const { stack, table, bucket, wakeQueue, reconcile, topic } = ENVIRONMENT;
+const { stack, table, bucket, wakeQueue, reconcile, topic, secretsKey } = ENVIRONMENT;
 const NAMES = Object.fromEntries(
-  [stack, table, bucket, wakeQueue, reconcile, topic].map((name) => [name, 'us']),
+  [stack, table, bucket, wakeQueue, reconcile, topic, secretsKey].map((name) => [name, 'us']),
 );
 
 const setup = async (change: Partial<GroupRecord> = {}) => {

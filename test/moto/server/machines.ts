@@ -102,8 +102,7 @@ const hear = async (told: StateEvent): Promise<void> => {
     const kind = kindOf(document);
     const known = nodeDocuments.find(({ name }) => name === kind);
     // The models know a script by its name.
-    const [, SecretsKey] = /^SecretsKey='(.+)'$/m.exec(script) ?? [];
-    const parameters = real ? {} : { ...told.parameters, ...(SecretsKey ? { SecretsKey } : {}) };
+    const parameters = real ? {} : told.parameters;
     const values = Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, [value]]));
     const delivery = { arrived: () => true, ...(known ? { document: { ...known, script } } : {}) };
     const result = await machines.runOnNode(id, kind, values, delivery);

@@ -1,6 +1,6 @@
 /**
  * A CDK app of a control plane with a role for etcd's members; with `-c swarm=yes` there is a swarm as well, and with `-c key=yes` secrets are
- * under a customer key.
+ * under the user's own key.
  */
 import { App, CfnOutput, Stack } from 'aws-cdk-lib';
 import { Key } from 'aws-cdk-lib/aws-kms';
@@ -27,7 +27,6 @@ const controlPlane = new ControlPlane(stack, 'ControlPlane', {
   nodeRoles: [members.role],
   ...(key ? { secretsEncryptionKey: key } : {}),
 });
-if (key) new CfnOutput(stack, 'SecretsKey', { value: key.keyArn });
 if (app.node.tryGetContext('swarm')) new SwarmCluster(stack, 'swarm', { controlPlane, publish: [80] });
 new CfnOutput(stack, 'MembersProfile', { value: members.instanceProfileArn });
 app.synth();

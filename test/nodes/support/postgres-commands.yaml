@@ -91,7 +91,7 @@ groups:
             END
 
             # This runs each minute. It also follows etcd's client certificate, which lasts 90 days, and changes with a new etcd.
-            declare -p secrets etcd_keys dns_names HOLDFAST_ADDRESS >secrets.env
+            declare -p secrets etcd_keys dns_names HOLDFAST_ADDRESS HOLDFAST_SECRETS_KEY_ARN >secrets.env
             install /dev/stdin /usr/local/bin/patroni-secrets <<'END'
             #!/bin/bash
             set -eo pipefail
@@ -113,7 +113,7 @@ groups:
             value() { jq -er --arg name "$1" '.Parameters[] | select(.Name == $name).Value | rtrimstr("\n")' GetParameters; }
             # secret NAME TYPE COMMAND: if two members create it at once, one fails, and reads it in its next run.
             secret() {
-              value "$secrets/$1" >"$1" || "${@:3}" | tee "$1" | jq -Rs --arg Name "$secrets/$1" --arg Type "$2" '{$Name, $Type, Value: rtrimstr("\n")}' | ssm PutParameter
+              value "$secrets/$1" >"$1" || "${@:3}" | tee "$1" | jq -Rs --arg Name "$secrets/$1" --arg Type "$2" '{$Name, $Type, Value: rtrimstr("\n")} + if $Type == "String" then {} else {KeyId: env.HOLDFAST_SECRETS_KEY_ARN} end' | ssm PutParameter
             }
             issue() { openssl req -quiet -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout - "$@"; }
             secret password SecureString openssl rand -hex 24

@@ -17,6 +17,7 @@ import { serialOf } from '../../../lib/local/real/real-disks.js';
 import { type RealNodes, type RealNodesOptions, startRealNodes } from '../../../lib/local/real/real-nodes.js';
 import type { Ran } from '../../../lib/local/real/run-program.js';
 import { seededRandom } from '../../../lib/local/seeded-random.js';
+import { withSecretsKey } from '../../../lib/local/ssm/secrets-key.js';
 import { pacedClock } from '../../../lib/local/time/paced-clock.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
@@ -170,7 +171,9 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   const denials: string[] = [];
   const problems: string[] = [];
   const clock = pacedClock({ onError: (error) => void problems.push(textOf(error)) });
-  const authoriseNode = nodeAuthoriser(STACK, (id) => cloud.ec2.instance(id)?.instanceProfile);
+  const authoriseNode = nodeAuthoriser(STACK, (id) => cloud.ec2.instance(id)?.instanceProfile, {
+    secureStrings: () => cloud.ssm.secureStrings(),
+  });
   const onError = ({ where, error }: { where: string; error: unknown }) =>
     void problems.push(`${where}: ${textOf(error)}`);
   const faults = scriptedFaults(clock, seededRandom(1));
@@ -215,7 +218,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   plane.runSchedules(false);
   for (const name of flavors?.known ?? []) {
     for (const document of flavors?.find(name)?.documents ?? [])
-      cloud.ssm.putDocument(plane.documentName(document.name), document);
+      cloud.ssm.putDocument(plane.documentName(document.name), withSecretsKey(document, plane.secretsKey));
   }
   let sent = 0;
   const commandLost = (document: string) => {

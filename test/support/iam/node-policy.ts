@@ -6,6 +6,7 @@ import { type Place, type Template, TemplateValues } from '../../../lib/local/ac
 import { testApp } from '../test-app.js';
 import { judge, readStatements, type Statement } from './policy.js';
 import { questionsOf } from './questions.js';
+import type { IamWorld } from './world.js';
 
 const PLACE: Place = { region: 'eu-west-1', account: '000000000000' };
 
@@ -31,13 +32,19 @@ export const nodePolicy = (
   cluster: NodeCluster,
   place: Place = PLACE,
   more: NodeRoleProps = {},
+  world: Pick<IamWorld, 'secureStrings'> = {},
 ): ((operation: string, input: object, service?: string) => boolean) => {
   const statements = nodeStatements(
     (stack) => ({ ...more, cluster, backupBucket: Bucket.fromBucketName(stack, 'Backups', BACKUPS) }),
     place,
   );
-  return (operation, input, service = 'SSM') =>
-    questionsOf(place, { service, operation, input }, { tagsOf: () => undefined }).every(
+  return callsAllowedBy(statements, world, place);
+};
+
+/** Whether these statements allow a call, to Systems Manager unless told otherwise. */
+export const callsAllowedBy =
+  (statements: readonly Statement[], world: Pick<IamWorld, 'secureStrings'>, place: Place = PLACE) =>
+  (operation: string, input: object, service = 'SSM'): boolean =>
+    questionsOf(place, { service, operation, input }, { tagsOf: () => undefined, ...world }).every(
       (question) => judge(statements, question).decision === 'allowed',
     );
-};

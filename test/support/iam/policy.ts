@@ -14,6 +14,8 @@ export interface Question {
   readonly action: string;
   readonly resource: string;
   readonly context: Context;
+  /** The resource's own policy admits every principal of the account, so only an explicit deny keeps one out. */
+  readonly isOpenToAccount?: boolean;
 }
 
 export type Verdict =
@@ -74,6 +76,7 @@ const appliesTo = (statement: Statement, { resource, context }: Question): boole
 export function judge(statements: readonly Statement[], question: Question): Verdict {
   const applying = naming(statements, question.action).filter((it) => appliesTo(it, question));
   if (applying.some((it) => it.effect === 'Deny')) return { decision: 'denied', by: 'an explicit deny' };
-  if (applying.length === 0) return { decision: 'denied', by: 'no statement that allows it' };
+  if (applying.length === 0 && !question.isOpenToAccount)
+    return { decision: 'denied', by: 'no statement that allows it' };
   return { decision: 'allowed', statements: applying };
 }

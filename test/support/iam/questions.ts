@@ -1,6 +1,7 @@
 import type { AuthorisedCall } from '../../../lib/local/authorise.js';
 import { ec2Questions, parameterArn, sendCommandQuestions } from './ec2-questions.js';
 import { field, list, required, text, textList } from './fields.js';
+import { kmsQuestions } from './kms-questions.js';
 import type { Question } from './policy.js';
 import { type Account, arn, type IamWorld } from './world.js';
 
@@ -208,7 +209,7 @@ export function questionsOf(
     case 'SQS':
       return sqs(account, operation, input);
     case 'SSM':
-      return ssm(account, operation, input, world);
+      return [...ssm(account, operation, input, world), ...kmsQuestions(account, operation, input, world)];
     case 'Lambda':
       return invoke(account, operation, input);
     case 'EventBridge':

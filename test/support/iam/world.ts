@@ -4,6 +4,8 @@ export interface IamWorld {
   tagsOf(id: string): Readonly<Record<string, string>> | undefined;
   /** The ARNs of the license configurations that an instance was launched with. */
   licensesOf?(id: string): readonly string[];
+  /** The KMS key of each SecureString, by name; `undefined` for `aws/ssm`. */
+  secureStrings?(): ReadonlyMap<string, string | undefined>;
   /** ARN of the role in an instance profile, given by ARN or name. Absent: the template's profiles are looked through. */
   roleOfProfile?(arnOrName: string): string | undefined;
 }

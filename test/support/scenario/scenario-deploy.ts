@@ -13,6 +13,7 @@ import type { Clients } from '../../../lib/local/clients.js';
 import { embeddedMetrics } from '../../../lib/local/cloudwatch/embedded-metrics.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { nameOf } from '../../../lib/local/place.js';
+import { withSecretsKey } from '../../../lib/local/ssm/secrets-key.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { Log } from '../../../lib/ports/outbox.js';
 import type { Release } from '../released.js';
@@ -38,6 +39,8 @@ export interface DeployedPlane {
   readonly table: string;
   readonly bucket: string;
   readonly topic: string;
+  /** The ARN of the key of clusters' secrets. */
+  readonly secretsKey: string;
   /** Names of all queues that must stay empty. */
   readonly deadLetters: readonly string[];
   functionName(name: FunctionName): string;
@@ -104,6 +107,7 @@ export async function deployTemplate(
     table: text(environment.HOLDFAST_TABLE),
     bucket: text(environment.HOLDFAST_CONFIG_BUCKET),
     topic: nameOf(text(environment.HOLDFAST_TOPIC_ARN)),
+    secretsKey: text(environment.HOLDFAST_SECRETS_KEY_ARN),
     deadLetters,
     functionName: (name) => values.text({ Ref: functions[name] }),
     documentName: (name) => nameOfDocument(template, name),
@@ -121,10 +125,12 @@ export async function deployTemplate(
   };
 }
 
-/** The template's documents, as flavors have written them. */
+/** The template's documents, as flavors have written them, with the key of secrets. */
 function putDocuments(cloud: LocalCloud, template: PlaneTemplate, release: Release): void {
+  const { Variables } = Object(properties(template, template.functions.reconcile).Environment);
+  const key = text(field(Variables, ENVIRONMENT.secretsKey));
   for (const document of [...release.nodeDocuments, ...TEST_DOCUMENTS])
-    cloud.ssm.putDocument(nameOfDocument(template, document.name), document);
+    cloud.ssm.putDocument(nameOfDocument(template, document.name), withSecretsKey(document, key));
 }
 
 const nameOfDocument = (template: PlaneTemplate, name: string): string => {

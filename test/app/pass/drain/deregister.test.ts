@@ -20,9 +20,9 @@ const WEB = groupId('web');
 const DELAY_MS = 60_000;
 const DRAIN_TIMEOUT_MS = 120_000;
 
-const { stack, table, bucket, wakeQueue, reconcile, topic } = ENVIRONMENT;
+const { stack, table, bucket, wakeQueue, reconcile, topic, secretsKey } = ENVIRONMENT;
 const NAMES = Object.fromEntries(
-  [stack, table, bucket, wakeQueue, reconcile, topic].map((name) => [name, 'us']),
+  [stack, table, bucket, wakeQueue, reconcile, topic, secretsKey].map((name) => [name, 'us']),
 );
 
 /** Two registered members of a group whose flavor has something to drain, with drain orders. */
