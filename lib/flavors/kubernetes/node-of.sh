@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/lookup.sh ../node/secret.sh
+# needs: ../node/lookup.sh ../node/secret.sh
 # Shared by the boot script and the documents. Needs `Path`, the prefix of the cluster's parameters.
 
 Done=/var/lib/holdfast/kubernetes

@@ -1,4 +1,4 @@
-# needs: ../node/node.sh ../node/secret.sh
+# needs: ../node/secret.sh
 # Shared by the boot script and the documents. Needs `Path`, the prefix of the cluster's parameters.
 
 # engine ARGUMENTS...: runs docker for at most `Moment` seconds.
