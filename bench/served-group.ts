@@ -44,6 +44,8 @@ const documentOf = ({ kind, size, more, ...keys }: Shape, ImageId: string, arn: 
       },
     },
     Flavor: flavorOf({ kind, ...keys }),
+    // A quorum's default would only add three minutes for each member.
+    ...((kind === 'etcd' || kind === 'postgres') && { Updating: { Duration: '0s' } }),
     ...more,
   },
 });

@@ -12,5 +12,6 @@ groups:
       Flavor:
         Plugin: etcd
         Properties: { QuotaMegabytes: 256 }
+      Updating: { Duration: 10s } # the default is 3m for each member
       # So that etcdctl needs no certificate.
       Encryption: none

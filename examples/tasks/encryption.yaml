@@ -9,5 +9,6 @@ groups:
         Properties:
           RunInstancesInput: { ImageId: ami-0abc, InstanceType: t3.small, IamInstanceProfile: { Name: locks-member } }
           Subnets: [subnet-1, subnet-2, subnet-3]
+      Updating: { Duration: 10s } # for the local cloud; the default of 3m suits AWS
       Flavor: { Plugin: etcd }
       Encryption: none

@@ -11,4 +11,4 @@ groups:
           Subnets: [subnet-1, subnet-2]
           Volumes:
             home: { Mount: /var/lib/jenkins, Ebs: { VolumeSize: 20 } }
-      Flavor: { Plugin: vanilla }
+      Flavor: { Plugin: vanilla, Properties: { HealthCheck: { HTTP: { Port: 8080, Path: /login } } } }

@@ -24,6 +24,11 @@ data "aws_lambda_invocation" "dry_run" {
       condition     = try(jsondecode(self.result).result.Destroys, 0) == 0 || try(contains(var.properties.Allow, "shrink"), false)
       error_message = "Group \"${var.id}\" would terminate more instances at once than its budget allows (none with MaxUnavailable = 0). Add Allow = [\"shrink\"] to its properties, or shrink it in steps.\n${try(jsondecode(self.result).result.Plan, "")}"
     }
+
+    postcondition {
+      condition     = !can(jsondecode(self.result).result.Question) || try(contains(var.properties.Allow, "shrink"), false)
+      error_message = "Group \"${var.id}\" needs Allow = [\"shrink\"] in its properties.\n${try(jsondecode(self.result).result.Question, "")}"
+    }
   }
 }
 

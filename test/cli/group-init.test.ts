@@ -57,6 +57,11 @@ describe('group init', () => {
     ]);
   });
 
+  it.each(['zookeeper', 'etcd'])('keeps the data of %s on a volume', async (kind) => {
+    const [cluster] = await groupsOf((await run(`group init ${kind}`)).out);
+    expect(cluster).toMatchObject({ Properties: { Instance: { Properties: { Volumes: { data: {} } } } } });
+  });
+
   it.each(['swarm', 'zookeeper', 'etcd'])('gives a new member of %s three minutes to fail', async (kind) => {
     const [quorum] = await groupsOf((await run(`group init ${kind}`)).out);
     expect(quorum).toMatchObject({ Properties: { Updating: { Duration: '3m' } } });

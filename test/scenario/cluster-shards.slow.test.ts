@@ -109,7 +109,12 @@ describe('a member that leaves a sharded store', () => {
 
   story('is replaced in spite of its Leave when EC2 reclaims it', async (world) => {
     const run = { InstanceMarketOptions: { MarketType: 'spot' } };
-    const { store } = await foundStore(world, ID, { run, flavor: { Leave: 'exit 1' } }, { copyMinutes: 1 });
+    const { store } = await foundStore(
+      world,
+      ID,
+      { run, volumes: true, flavor: { Leave: 'exit 1' } },
+      { copyMinutes: 1 },
+    );
     const { id } = store.at(34);
     world.others.interruptSpot(id);
     await world.until('its termination', () => !idsOf(world, ID).includes(id), 90);

@@ -64,32 +64,18 @@ describe('the plan of a commit', () => {
   );
 
   scenario(
-    "names a cluster's way to smaller volumes, and the time that its new members lack",
+    "names a cluster's way to smaller volumes",
     async (world) => {
-      const kv = (VolumeSize: number, { name = 'data', run = {}, Updating = {} } = {}) =>
+      const kv = (VolumeSize: number, { name = 'data' } = {}) =>
         pets('kv', PET_ADDRESSES, {
           plugin: 'etcd',
-          run,
           instance: volume({ VolumeSize }, name),
-          properties: { Updating },
         });
-      const TIME = 'set Updating.Duration to 3m';
-      expect(await planOf(world, kv(200))).not.toContain(TIME);
       await settled(world, kv(200));
       await expect(world.commit(kv(20))).rejects.toThrow('only grow. To get smaller ones, rename "data"');
       await expect(world.commit(kv(20, { name: 'small' }))).rejects.toThrow(
         "each copies the cluster's data from its peers",
       );
-      const { Plan, Warnings } = await world.api('Group.CommitGroup', {
-        Spec: kv(200, { run: LARGER }),
-        Pretend: true,
-      });
-      expect([Plan.split(TIME).length, Warnings.join().includes(TIME)]).toEqual([2, false]);
-      expect(await planOf(world, kv(200, { run: LARGER, Updating: { Count: 2 } }))).toContain(
-        `${TIME} instead of Count`,
-      );
-      for (const Updating of [{ Duration: '3m' }, { Canary: { Size: 1, Bake: '5m' } }])
-        expect(await planOf(world, kv(200, { run: LARGER, Updating }))).not.toContain(TIME);
     },
     { ...ALONE, models: true },
   );

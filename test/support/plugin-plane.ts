@@ -5,6 +5,7 @@ import { noFaults } from '../../lib/local/faults/faults.js';
 import { type MachineSight, type Models, models } from '../../lib/local/models/index.js';
 import { type LocalPlane, startLocalPlane } from './local-plane.js';
 import { type Machine, type MemoryInstances, memoryInstances } from './memory-instances.js';
+import { withoutDuration } from './scenario/scenario-duration.js';
 
 export const PLUGIN = 'acme/metal';
 
@@ -14,15 +15,16 @@ export const onPlugin = (
   size: number | readonly string[],
   more: object = {},
   Image = 'v1',
-): SpecDocument => ({
-  ID,
-  Properties: {
-    Allocation: typeof size === 'number' ? { Size: size } : { LogicalIDs: size },
-    Instance: { Plugin: PLUGIN, Properties: { Image } },
-    Flavor: { Plugin: 'vanilla' },
-    ...more,
-  },
-});
+): SpecDocument =>
+  withoutDuration({
+    ID,
+    Properties: {
+      Allocation: typeof size === 'number' ? { Size: size } : { LogicalIDs: size },
+      Instance: { Plugin: PLUGIN, Properties: { Image } },
+      Flavor: { Plugin: 'vanilla' },
+      ...more,
+    },
+  });
 
 /** A control plane with one instance plugin in memory, until the end of the test. */
 export const pluginPlane = async (

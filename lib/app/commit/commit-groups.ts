@@ -54,7 +54,7 @@ export const commitGroups = async (
     throw new InvalidInputError([...alreadyCommitted(first.length - fresh.length, first.length), ...issues]);
   // A proposal in the bucket is reviewed before it is signed.
   if (!request.pretend || (request.origin.strict && !request.origin.upload)) requireSigned(fresh);
-  if (request.pretend) return first.map((it) => ({ ...committedOf(it), BasedOn: baseRevision(it.record) }));
+  if (request.pretend) return first.map(plannedOf);
   requirePlanned(request.basedOn, fresh);
   requireConfirmed(request, fresh);
   // An upload needs no open commit: Lambda retries an interrupted one.
@@ -97,6 +97,12 @@ const committedOf = (proposal: Proposal): Committed => ({
   ...(proposal.origin.stack &&
     'withdrawn' in proposal.origin.stack && { Withdrawn: proposal.origin.stack.withdrawn }),
   Warnings: proposal.warnings,
+});
+
+const plannedOf = (proposal: Proposal): Committed => ({
+  ...committedOf(proposal),
+  BasedOn: baseRevision(proposal.record),
+  ...(proposal.question !== undefined && { Question: proposal.question }),
 });
 
 /**

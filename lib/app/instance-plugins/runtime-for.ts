@@ -30,6 +30,7 @@ const NO_PINS: PinResolver = {
   mappedDevices: async () => ({}),
   unoffered: async () => ({ types: [], zones: [] }),
   windowsImage: async () => undefined,
+  spotSource: async () => undefined,
   subnets: async () => [],
   interfaces: async () => [],
 };

@@ -118,7 +118,11 @@ async function planOf(context: Context, { id, properties }: Commit): Promise<Pla
 
 /** A deployment cannot ask for confirmation. */
 function withShrinkWarning(plan: Committed, properties: Json): Committed {
-  if (plan.Destroys === 0 || [objectOf(properties).Allow].flat().includes('shrink')) return plan;
+  if ([objectOf(properties).Allow].flat().includes('shrink')) return plan;
+  if (plan.Destroys === 0) {
+    const asks = `the deployment will fail, unless the group's properties have "Allow": ["shrink"]: ${plan.Question}`;
+    return plan.Question === undefined ? plan : { ...plan, Warnings: [...plan.Warnings, asks] };
+  }
   const warning = `the deployment will fail, because it would terminate ${plural(plan.Destroys, 'instance')} at once: add "Allow": ["shrink"] to the group's properties, or shrink it in steps`;
   return { ...plan, Warnings: [...plan.Warnings, warning] };
 }

@@ -81,7 +81,7 @@ export const documentOf = (kind: Kind, settings: Settings, updating: JsonObject 
         },
       },
       Flavor: { Plugin: kind.plugin, Properties: kind.flavor },
-      Updating: { ...kind.updating, ...updating },
+      Updating: { Duration: '0s', ...kind.updating, ...updating },
     },
   };
 };

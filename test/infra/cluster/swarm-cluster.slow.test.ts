@@ -210,12 +210,14 @@ describe('a swarm in one construct', () => {
     const stack = stackIn(ENV);
     const controlPlane = new ControlPlane(stack, 'Plane', { bundles: fakeBundles() });
     const network = new ClusterNetwork(stack, 'Network');
-    new ClusterGroup(stack, 'registry', {
-      ...{ controlPlane, network, cluster: 'registry', role: 'member' },
-      nodes: { size: ['10.0.0.10', '10.0.64.10', '10.0.128.10'] },
-      flavor: { Plugin: 'etcd', Properties: { Cluster: 'registry' } },
-    });
-    expect(groupsOf(Template.fromStack(stack)).registry?.text).toContain('etcd');
+    const common = { controlPlane, network, cluster: 'shop', nodes: { size: 3 } };
+    const flavor = { Plugin: 'swarm/manager', Properties: { Cluster: 'shop' } } as const;
+    new ClusterGroup(stack, 'managers', { ...common, role: 'manager', flavor });
+    expect(groupsOf(Template.fromStack(stack)).managers?.text).toContain('swarm/manager');
+    // @ts-expect-error An app in JavaScript can pass it.
+    expect(() => new ClusterGroup(stack, 'kv', { ...common, role: 'member', flavor })).toThrow(
+      'use a StatefulGroup',
+    );
   });
 
   it('warns when the default image cannot install the software of a flavor', () => {
@@ -224,7 +226,7 @@ describe('a swarm in one construct', () => {
     const network = new ClusterNetwork(stack, 'Network');
     const warnings = (id: string, flavor: object, nodes = {}) =>
       new ClusterGroup(stack, id, {
-        ...{ controlPlane, network, cluster: 'shop', role: 'member', flavor: Object(flavor) },
+        ...{ controlPlane, network, cluster: 'shop', role: 'manager', flavor: Object(flavor) },
         nodes: { size: ['10.0.0.10', '10.0.64.10', '10.0.128.10'], ...nodes },
       }).group.node.metadata
         .flatMap(({ type, data }) => (type === 'aws:cdk:warning' ? [data] : []))

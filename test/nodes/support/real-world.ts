@@ -22,6 +22,7 @@ import { pacedClock } from '../../../lib/local/time/paced-clock.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
 import { type DeployedPlane, deployTemplate } from '../../support/scenario/scenario-deploy.js';
+import { withoutDuration } from '../../support/scenario/scenario-duration.js';
 import { planeTemplate } from '../../support/scenario/scenario-template.js';
 import { ApiError, type LogLine } from '../../support/world.js';
 import { type Aged, agedImage, agedNodes } from './aged-nodes.js';
@@ -376,7 +377,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
       if (invocations === 0 && nodes.running() === 0) clock.skip(ms);
     },
     api,
-    commit: (Spec, more = {}) => api('Group.CommitGroup', { Spec, ...more }),
+    commit: (spec, more = {}) => api('Group.CommitGroup', { Spec: withoutDuration(spec), ...more }),
     view: (id) => api('Group.DescribeGroup', { ID: id }),
     events: (id) => store.events(groupId(id), { limit: 1000, now: clock.now() }),
     members,

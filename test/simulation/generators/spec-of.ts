@@ -1,6 +1,7 @@
 import type { SpecDocument } from '../../../lib/app/api-types.js';
 import type { Json, JsonObject } from '../../../lib/core/base/json.js';
 import { COMMANDS } from '../../support/cluster-commands.js';
+import { withoutDuration } from '../../support/scenario/scenario-duration.js';
 import type { PlaneName, Resources, Upload, Wanted } from './story.js';
 
 /** The last octet of the first pet's address. The pets of both control planes share a subnet, above the addresses that EC2 assigns. */
@@ -103,7 +104,7 @@ const merged = (base: Json | undefined, more: Json): Json => {
 /** The document that a user would have written. */
 export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDocument => {
   const { ID, Properties } = usualSpecOf(plane, group, wanted);
-  return { ID, Properties: merged(Properties, wanted.keys ?? {}) };
+  return withoutDuration({ ID, Properties: merged(Properties, wanted.keys ?? {}) });
 };
 
 /** An upload confirms in advance that it may shrink its group. */

@@ -1,0 +1,27 @@
+import type { Revision } from '../../../core/spec/group-spec.js';
+import type { Runtime } from '../../runtime.js';
+import type { CommitEffects } from '../commit-effects.js';
+import type { Findings } from '../findings.js';
+import { undoesCommit } from '../origin.js';
+import { returnsToSteady } from '../returns-to-steady.js';
+
+/** Returns the key that launches every member on Spot, if the cluster has no volumes on which it would return. */
+const spotKeyOf = async ({ pins: resolver }: Runtime, { quorum, volumes, spec, pins }: Revision) =>
+  quorum !== undefined && volumes === undefined
+    ? resolver.spotSource(spec.instance.properties, pins)
+    : undefined;
+
+/**
+ * Refuses a commit that newly puts all copies of a cluster's data on Spot instances. Stored specs, adoptions and rollbacks pass, because
+ * their instances run already, and the cure replaces them.
+ */
+export const checkSpotQuorum = async (commit: CommitEffects, runtime: Runtime): Promise<Findings> => {
+  const { current, revision, origin, adoption, isPinned } = commit;
+  if (isPinned || adoption.ids.length > 0 || undoesCommit(origin) || returnsToSteady(commit)) return {};
+  const key = await spotKeyOf(runtime, revision);
+  if (key === undefined || (current && (await spotKeyOf(runtime, current)))) return {};
+  const { plugin, properties } = revision.spec.flavor;
+  const orVolumes = runtime.flavors.find(plugin)?.keepsVolumes?.(properties) ? ', or add Volumes' : '';
+  const message = `${key} puts every copy of the cluster's data on Spot, and EC2 may take all members at once. Use the key Spot instead, which keeps a majority on-demand${orVolumes}`;
+  return { issues: [{ path: `Properties.Instance.Properties.RunInstancesInput.${key}`, message }] };
+};
