@@ -56,6 +56,11 @@ const CASES: readonly Case[] = [
   { ...etcd, event: 'host fails' },
   { ...tuned(etcd), event: 'host fails', atMost: 410 },
   { ...etcd, event: 'software dies' },
+  {
+    ...tuned({ ...etcd, name: 'etcd of one member', shape: { ...ETCD, size: 1 } }),
+    event: 'host fails',
+    atMost: 780,
+  },
   { ...tuned(primary, '5m'), event: 'host fails' },
   { name: 'etcd, 3 members', shape: ETCD, event: 'rollout', best: 3 * REPLACEMENT },
   { name: 'etcd, 5 members', shape: { ...ETCD, size: 5 }, event: 'rollout', best: 5 * REPLACEMENT },

@@ -156,6 +156,8 @@ export type Mishap =
       /** For `untag`: which tag is removed, and for how long; the group's for three minutes when absent. */
       readonly tag?: 'infrakit.group' | 'holdfast.stack';
       readonly ms?: number;
+      /** For `cut-off`: the load balancer cannot reach the instance either. */
+      readonly failsTarget?: true;
     })
   | (OfGroup & { readonly do: 'foreign-member' | 'ownerless-member' })
   /** A volume is detached or deleted, or suddenly reads as zeros. */

@@ -20,14 +20,14 @@ export const runStory = async (name: string, variation = unvaried(1)): Promise<O
   if (story === undefined) throw new Error(`no story "${name}"`);
   const faults = story.needsEvent ? variation.faults.map(lateInsteadOfLost) : variation.faults;
   const world = await startSimulatedWorld(
-    { seed, skewMs: 0, lagMs: 0, models: true, steps: [] },
+    { seed, skewMs: 0, lagMs: 0, models: true, changesAccount: story.changesAccount, steps: [] },
     { judgesOutcomes: false },
   );
   const it = underTest(world, story.subject);
   try {
     await it.commit();
     if (!(await it.wait(15, it.isComplete))) throw new Error(`${name}: the cluster does not start`);
-    await it.wait(2 + delayMs / 60_000);
+    if (!story.isEarly) await it.wait(2 + delayMs / 60_000);
     world.note(`> ${name}: ${JSON.stringify({ ...variation, faults })}`);
     for (const fault of faults) world.faults.add(fault);
     await story.play(it, story.subject);

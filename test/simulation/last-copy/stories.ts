@@ -8,6 +8,10 @@ interface Incident {
   readonly appliesTo?: (subject: Subject) => boolean;
   /** Only an event reports the incident, and no read shows it. */
   readonly needsEvent?: boolean;
+  /** It deletes a resource of the account, so launches are checked. */
+  readonly changesAccount?: true;
+  /** It begins when the last member has joined, before the group has converged. */
+  readonly isEarly?: boolean;
   /** Begins with a healthy cluster. The operator follows `status` afterwards. */
   readonly play: (it: UnderTest, subject: Subject) => Promise<void>;
 }
@@ -49,6 +53,20 @@ const recover = async (it: UnderTest) => {
   await it.wait(3, () => it.models.clusters().length > before);
   it.witness.followRecovery();
   if (!(await it.wait(30, it.isComplete))) throw new Violation('returns', (await it.holdfast('status')).out);
+};
+
+const isLoneOnVolumes = ({ size, mount }: Subject) => size === 1 && mount !== undefined;
+
+/** The only member is silent and fails its system check for this long. @returns whether it was kept. */
+const isKeptOnFailedHost = async ({ world, models, members, wait }: UnderTest, minutes: number) => {
+  const [only = ''] = members();
+  models.cutOff(only);
+  world.cloud.ec2.others.impair(only, 'system');
+  if (await wait(minutes, () => !members().includes(only))) return false;
+  world.cloud.ec2.others.heal(only);
+  models.reconnect(only);
+  await wait(2);
+  return true;
 };
 
 const INCIDENTS: Readonly<Record<string, Incident>> = {
@@ -116,6 +134,44 @@ const INCIDENTS: Readonly<Record<string, Incident>> = {
       await it.wait(6);
       await it.holdfast(`group rollback ${ID}`);
       if (!(await it.wait(6, it.isComplete))) throw new Violation('returns', 'the release was not replaced');
+    },
+  },
+  'host-fails': {
+    appliesTo: isLoneOnVolumes,
+    play: async (it) => {
+      if (await isKeptOnFailedHost(it, 15))
+        throw new Violation('returns', 'the only member was not repaired');
+    },
+  },
+  'host-fails-without-volumes': {
+    appliesTo: (subject) => subject.size === 1 && hasNoVolumes(subject) && subject.plugin === 'etcd',
+    play: async (it) => void (await isKeptOnFailedHost(it, 10)),
+  },
+  'host-fails-while-a-release-waits': {
+    appliesTo: (subject) => isLoneOnVolumes(subject) && subject.plugin === 'etcd',
+    play: async (it) => {
+      await it.commit(1, {}, { run: { ImageId: 'ami-0def' } });
+      if (!(await isKeptOnFailedHost(it, 10)))
+        throw new Violation('last copy', 'a release has reached the only volume without AllowQuorumLoss');
+      await it.commit(1, { Updating: { AllowQuorumLoss: true } });
+    },
+  },
+  'host-fails-without-an-image': {
+    appliesTo: (subject) => isLoneOnVolumes(subject) && subject.plugin === 'etcd',
+    changesAccount: true,
+    play: async (it) => {
+      const fault = it.world.faults.add({ kind: 'deleted', id: 'ami-0abc' });
+      if (!(await isKeptOnFailedHost(it, 10)))
+        throw new Violation('returns', 'the only member was terminated, and no successor can be launched');
+      it.world.faults.remove(fault);
+    },
+  },
+  'lost-while-young': {
+    appliesTo: ({ size, mount, plugin }) => size === 3 && mount !== undefined && plugin === 'etcd',
+    isEarly: true,
+    play: async (it) => {
+      for (const id of it.members()) it.world.cloud.ec2.others.terminate(id);
+      if (!(await it.wait(15, it.isComplete))) throw new Violation('returns', 'the young cluster stays down');
     },
   },
   'replaced-while-attachments-hang': {
@@ -199,8 +255,11 @@ export const STORIES = new Map<string, Incident & { readonly subject: Subject }>
         return Object.entries(INCIDENTS)
           .filter(([, { appliesTo }]) => appliesTo?.(subject) ?? true)
           .map(
-            ([name, { play }]) =>
-              [[software, size, mount ? 'volumes' : 'root', name].join('/'), { subject, play }] as const,
+            ([name, incident]) =>
+              [
+                [software, size, mount ? 'volumes' : 'root', name].join('/'),
+                { ...incident, subject },
+              ] as const,
           );
       }),
     ),

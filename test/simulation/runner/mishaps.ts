@@ -1,3 +1,4 @@
+import { TARGET_GROUP } from '../generators/spec-of.js';
 import type { Mishap } from '../generators/story.js';
 import type { SimulatedWorld } from './world.js';
 
@@ -10,6 +11,7 @@ interface Details {
   readonly luck: number;
   readonly tag?: string;
   readonly ms?: number;
+  readonly failsTarget?: true;
 }
 
 const PROTECTED_MS = 240_000;
@@ -62,6 +64,9 @@ export const ON_INSTANCE: Readonly<
   },
   'kill-software': ({ models }, id) => void models?.kill(id),
   'fill-root-disk': ({ faults }, instance) => void faults.add({ kind: 'root-disk-full', instance }),
-  'cut-off': ({ models }, id) => void models?.cutOff(id),
+  'cut-off': ({ cloud, models }, id, { failsTarget }) => {
+    models?.cutOff(id);
+    if (failsTarget) cloud.elb.setTarget(TARGET_GROUP, id, 'Request timed out');
+  },
   reconnect: ({ models }, id) => void models?.reconnect(id),
 };

@@ -20,13 +20,14 @@ const SHUTDOWN_MS = 50_000;
 
 const SAMPLED = new Set(['DescribeInstanceStatus', 'DescribeInstanceInformation', 'TerminateInstances']);
 
-/** Only a pet's termination is forced, after it has had time to shut down. Its power is cut only if the machine looked dead. */
+/** Only a pet's termination is forced, after it has had time to shut down. Its power is cut only if the machine looked dead. Silence alone shows that only in a cluster. */
 export const witnessPower = ({ cloud: { clock, ec2 }, models, trouble, check, skip }: Parts) => {
   const [cutOffAt, impairedAt, checkedAt] = [
     new Map<string, number>(),
     new Map<string, number>(),
     new Map<string, number>(),
   ];
+  const inCluster = new Set<string>();
   const isWithin = (times: ReadonlyMap<string, number>, id: string, from: number) =>
     (times.get(id) ?? Number.NEGATIVE_INFINITY) >= from;
   const judge = (id: string, { Force, SkipOsShutdown }: TerminateInstancesRequest) => {
@@ -40,16 +41,20 @@ export const witnessPower = ({ cloud: { clock, ec2 }, models, trouble, check, sk
     );
     if (!SkipOsShutdown) return;
     const from = endedAt - EVIDENCE_MS;
+    const isImpaired = isWithin(impairedAt, id, from);
     const lookedDead =
-      isWithin(cutOffAt, id, from) ||
-      (isWithin(impairedAt, id, from) && !isWithin(checkedAt, id, endedAt - CHECKED_MS));
+      (isWithin(cutOffAt, id, from) && (isImpaired || inCluster.has(id))) ||
+      (isImpaired && !isWithin(checkedAt, id, endedAt - CHECKED_MS));
     // Holdfast cannot tell a lost or late command from a silent node.
     if (!lookedDead && trouble.lastAt >= from) skip('power');
     else check('power', lookedDead, () => `${id} loses its power, although it was alive`);
   };
   return ({ operation, input }: AuthorisedCall): void => {
     if (operation === 'SendCommand' && Object(input).DocumentName?.endsWith('-look'))
-      for (const id of Object(input).InstanceIds ?? []) checkedAt.set(id, clock.now());
+      for (const id of Object(input).InstanceIds ?? []) {
+        checkedAt.set(id, clock.now());
+        if (!/-(vanilla|containerd)-look$/.test(Object(input).DocumentName)) inCluster.add(id);
+      }
     if (!SAMPLED.has(operation)) return;
     for (const id of models?.cutOffNow() ?? []) cutOffAt.set(id, clock.now());
     if (operation === 'DescribeInstanceStatus')

@@ -35,6 +35,7 @@ const withoutLeader = (state: PassState, member: InstanceRecord): Stay | undefin
     mayGoWithoutLeader(group, revision, volumes, member, state.runtime.clock.now())
   )
     return undefined;
+  if (cluster?.failedAlone === member.id) return undefined;
   if (cluster?.withdrawn === member.id && isComingBack(state, member)) return undefined;
   // There is no view before the founding, when no member has data.
   if (cluster === undefined && !member.everHealthy) return undefined;

@@ -1,0 +1,24 @@
+/** When a group's only member is repaired like a pet (docs/internals/protocol/clusters.md#clusters-of-one). */
+
+import { type InstanceRecord, isPresent, wasHealthy } from '../member/instance.js';
+import type { ClusterIdentity } from './identity.js';
+import { type ClusterFacts, losesData } from './without-list.js';
+
+/** The only present member of a quorum's group. The group may declare more, as while it grows. */
+export const onlyMember = ({ revision, records }: ClusterFacts): InstanceRecord | undefined => {
+  const [only, ...others] = records.filter(isPresent);
+  return revision.quorum !== undefined && others.length === 0 ? only : undefined;
+};
+
+/**
+ * Whether a successor would resume the member's data with the same config. With another config, a release that waits for
+ * `AllowQuorumLoss` would reach the only volume. With another ID in the cluster's parameter, the successor would set the data aside.
+ */
+export const resumesUnchanged = (
+  facts: ClusterFacts & { readonly identity?: ClusterIdentity | undefined },
+  member: InstanceRecord,
+): boolean =>
+  wasHealthy(member) &&
+  !losesData(facts, member) &&
+  member.configHash === facts.revision.spec.configHash &&
+  facts.identity?.conflict === undefined;
