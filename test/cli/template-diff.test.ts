@@ -482,6 +482,7 @@ describe('group diff of a template whose members change', () => {
     const { out } = await diff(PETS, template({}, { Db: undefined }), stored && { stored });
     expect(notes(out)).toEqual([
       expect.stringContaining('also destroyed if it moves to another stack'),
+      expect.stringContaining('it has data, so do not deploy this'),
       ...warnings,
     ]);
   });

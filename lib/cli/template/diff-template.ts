@@ -16,7 +16,7 @@ import { readStack } from './read-stack.js';
 import type { SynthesizedStack } from './read-template.js';
 import { objectOf } from './template.js';
 import { type TemplateChange, templateChanges } from './template-changes.js';
-import { removal, type Unplanned, unknownChange, unplanned } from './unplanned.js';
+import { refusedRemoval, removal, type Unplanned, unknownChange, unplanned } from './unplanned.js';
 
 type Commit = Extract<TemplateChange, { kind: 'commit' }>;
 
@@ -71,6 +71,8 @@ export async function diffTemplate(
         return unknownChange(change, change.documents && (await stored(change)), look);
       case 'removed':
         return removalOf(change);
+      case 'dropped':
+        return refusedRemoval(change);
       default:
         return unplanned(change, ['is a nested stack that changes. Its groups cannot be compared']);
     }

@@ -1,7 +1,10 @@
+import { isProtectedInStack } from '../../config/declared-data.js';
 import { contentHash } from '../../core/base/content-hash.js';
 import type { Json, JsonObject } from '../../core/base/json.js';
 import { GROUP_API_FUNCTION } from '../../core/deployment.js';
+import { droppedGroups } from '../../core/group/group-listing.js';
 import { hashedParts } from '../../core/spec/config-hash.js';
+import { flavorRegistry } from '../../flavors/index.js';
 import { References, type Sides, unknownsOf } from './references.js';
 import { takenAddresses } from './taken-addresses.js';
 import { type DeployedStack, objectOf, sectionOf, type Template } from './template.js';
@@ -26,7 +29,11 @@ export type TemplateChange =
       readonly hasInterfaces: boolean;
       /** Whether the deployed template has `Protect: true`. */
       readonly isProtected: boolean;
+      /** Whether only its data protects it. */
+      readonly hasData: boolean;
     } & OfGroup)
+  /** The control plane's list, which is in this stack, fails the deployment for the group `STACK/ID`. */
+  | { readonly kind: 'dropped'; readonly id: string; readonly entry: string }
   | { readonly kind: 'nested'; readonly id: string };
 
 interface OfGroup {
@@ -45,6 +52,8 @@ interface Declared {
   readonly readsOutputs: boolean;
 }
 
+const GROUP_LIST = 'Custom::HoldfastGroupAlarms';
+
 /** Compares a template with the deployed one. An unchanged resource commits nothing, whatever an operator has committed since. */
 export function templateChanges(stack: DeployedStack, template: Template): readonly TemplateChange[] {
   const references = References.of(stack, template);
@@ -54,24 +63,37 @@ export function templateChanges(stack: DeployedStack, template: Template): reado
   const nested = [stack.template, template].flatMap((it) =>
     resourcesOfType(it, 'AWS::CloudFormation::Stack').map(([id]) => id),
   );
+  const dropped = droppedByLists(stack.template, template);
   return [
+    ...dropped,
     ...[...after].flatMap(
       ([id, group]) => changeOf(id, before.get(id), group, { isBehind, sides: references }) ?? [],
     ),
     ...[...before]
-      .filter(([id]) => !after.has(id))
-      .map(([id, { isRetained, request, apiFunction }]): TemplateChange => {
+      .filter(([id]) => !after.has(id) && !dropped.some((it) => it.id === id))
+      .map(([id, declared]): TemplateChange => {
+        const { isRetained, request, apiFunction } = declared;
         const policy = isRetained ? 'retain' : request.OnDelete === 'destroy' ? 'destroy' : 'unwatch';
         const hasInterfaces = String(request.Properties).includes('"NetworkInterfaceIds"');
         const isProtected = String(request.Properties).includes('"Protect":true');
+        const hasData = !isProtected && isProtectedInStack(propertiesOf(declared), flavorRegistry());
         const group = { id: nameOf(id), apiFunction: String(apiFunction) };
-        return { kind: 'removed', ...group, policy, hasInterfaces, isProtected };
+        return { kind: 'removed', ...group, policy, hasInterfaces, isProtected, hasData };
       }),
     ...[...new Set(nested)]
       .filter((id) => !isSame(references.before.properties(id), references.after.properties(id)))
       .map((id): TemplateChange => ({ kind: 'nested', id })),
   ];
 }
+
+const droppedByLists = (deployed: Template, next: Template) => {
+  const lists = new Map(resourcesOfType(next, GROUP_LIST));
+  return resourcesOfType(deployed, GROUP_LIST)
+    .flatMap(([id, { Properties }]) =>
+      droppedGroups(objectOf(Properties), objectOf(lists.get(id)?.Properties)),
+    )
+    .map((entry) => ({ kind: 'dropped', id: entry.slice(entry.indexOf('/') + 1), entry }) as const);
+};
 
 const isSame = (one: Json, other: Json): boolean => contentHash(one) === contentHash(other);
 

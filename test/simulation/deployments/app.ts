@@ -6,7 +6,8 @@ export const WINDOW_MINUTES = 20;
 interface Common {
   readonly image: string;
   readonly type: string;
-  readonly isProtected?: boolean;
+  /** The value of `Protect`, if the app writes it. */
+  readonly isProtected?: boolean | undefined;
   readonly hasWindow?: boolean;
   readonly inSecondStack?: boolean;
   /** The construct is inside another, so all its logical IDs differ. */
@@ -20,6 +21,7 @@ export interface Stateful extends Common {
   readonly members: string;
   readonly gib: number;
   readonly waits?: false;
+  readonly hasVolumes?: false;
 }
 
 /** The `InstanceGroup` "web", behind a target group. */
@@ -40,7 +42,18 @@ export interface App {
   readonly waitMinutes: number;
   /** The app has the stack "Data" even without a group in it. */
   readonly keepsSecondStack?: boolean;
+  /** "Data" depends on "Prod" even without a protected group in it. */
+  readonly keepsOrder?: boolean;
 }
+
+/** Whether the app calls `addStackDependency`, as synth demands for `Protect: true`. */
+export const ordersStacks = ({ kv, web, keepsOrder = false }: App): boolean =>
+  keepsOrder || [kv, web].some((it) => it?.inSecondStack && it.isProtected);
+
+/** Whether a deployment that lacks the group must fail. Without an order of the stacks, "Data" may be deployed first. */
+export const isGuarded = (app: App, id: GroupName): boolean =>
+  app[id]?.isProtected ??
+  (id === 'kv' && app.kv !== undefined && (!app.kv.inSecondStack || ordersStacks(app)));
 
 export type GroupName = 'kv' | 'web';
 
@@ -64,6 +77,7 @@ export const withoutGroups = (app: App, ...groups: readonly GroupName[]): App =>
   return {
     ...rest,
     keepsSecondStack: Boolean(kv?.inSecondStack || web?.inSecondStack),
+    keepsOrder: ordersStacks(app),
     ...(kv && !groups.includes('kv') && { kv }),
     ...(web && !groups.includes('web') && { web }),
   };

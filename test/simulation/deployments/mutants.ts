@@ -16,6 +16,14 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
       rule: 'protect',
     },
     {
+      name: "trust one read of a stack's status",
+      file: 'lib/aws/stack-status.ts',
+      find: 'rereads < MAX_REREADS',
+      replace: 'false',
+      story: 'a protected group is removed twice',
+      rule: 'protect',
+    },
+    {
       name: 'refuse a rollback that lacks a protected group',
       file: 'lib/app/protect-groups.ts',
       find: '(await isRollingBack())',

@@ -5,7 +5,17 @@ import { START, startWorld, type World } from '../../support/world.js';
 import { dice } from '../generators/dice.js';
 import type { Outcome } from '../simulation.js';
 import { Account, TYPES } from './account.js';
-import { type App, groupsOf, IMAGES, type Stateful, sizeOf, type Web, withKv, withWeb } from './app.js';
+import {
+  type App,
+  groupsOf,
+  IMAGES,
+  isGuarded,
+  type Stateful,
+  sizeOf,
+  type Web,
+  withKv,
+  withWeb,
+} from './app.js';
 import { CommandLine } from './command-line.js';
 import { COPY_MINUTES, Incidents, LARGER_GIB, SLOW_COPY_MINUTES } from './incidents.js';
 import { rehearse } from './rehearse.js';
@@ -19,7 +29,7 @@ const isDeployment = (step: Story['steps'][number]): step is Deployment =>
   typeof step === 'object' && 'app' in step;
 
 const lacksProtected = (app: App, inForce: App): boolean =>
-  groupsOf(inForce).some((id) => inForce[id]?.isProtected && app[id] === undefined);
+  groupsOf(inForce).some((id) => isGuarded(inForce, id) && app[id] === undefined);
 
 /** Plays a story as the user of a CDK app, who follows the manual. */
 class User {
@@ -87,7 +97,7 @@ class User {
     if (refusal && /remov/.test(incident)) this.witness.breaks('steps', refusal);
   }
 
-  /** `cdk deploy --all`. The trouble hits the last stack that changes. @returns whether it has succeeded. */
+  /** `cdk deploy --all`, in the order of the manifest. The trouble hits the last stack that changes. @returns whether it has succeeded. */
   async #deploy(deployment: Deployment): Promise<boolean> {
     const { app, failsAfter, beforeRollback, isSound } = deployment;
     const { witness } = this;
@@ -96,10 +106,10 @@ class User {
     this.#last = app;
     this.#account.iamLagMs = from === undefined && isSound ? 0 : (this.#story.iamLagSeconds ?? 0) * 1000;
     const templates = templatesOf(app);
-    const changed = [...this.#stacks.values()].flatMap((stack) => {
-      const template = templates.get(stack.name);
-      const isSame = JSON.stringify(template) === JSON.stringify(stack.template);
-      return template === undefined || isSame ? [] : [{ stack, template }];
+    const changed = [...templates].flatMap(([name, template]) => {
+      const stack = this.#stacks.get(name);
+      const isSame = JSON.stringify(template) === JSON.stringify(stack?.template);
+      return stack === undefined || isSame ? [] : [{ stack, template }];
     });
     const before = await witness.look(app);
     for (const [index, { stack, template }] of changed.entries()) {

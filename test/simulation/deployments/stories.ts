@@ -5,6 +5,7 @@ import {
   type GroupName,
   groupsOf,
   IMAGES,
+  isGuarded,
   OLD_TYPE,
   type Stateful,
   type Web,
@@ -114,7 +115,7 @@ export const randomStory = (seed: number): Story => {
   if (has(/second stack/)) for (const it of ['kv add', 'kv remove']) edits.delete(it);
   const software = luck.one(['etcd', 'pet', 'shards'] as const);
   const settings = {
-    isProtected: luck.chance(0.25),
+    isProtected: luck.chance(0.25) || (seed % 3 === 0 ? false : undefined),
     hasWindow: luck.chance(0.15),
     inSecondStack: luck.chance(0.12) && !has(/second stack/),
   };
@@ -132,7 +133,7 @@ export const randomStory = (seed: number): Story => {
   const { before = [], beforeRollback, early = [] } = incidentsOf(luck, group, first, has);
   const failsAfter = luck.chance(0.3) ? undefined : luck.one(['all', 'all', luck.from(1, 240)] as const);
   const isOnlyTag = !has(/^(?!\w+ tag)/) && before.every((it) => it === 'a member is down');
-  const isRefused = has(/bad|kv move/) || (settings.isProtected && has(/remove/));
+  const isRefused = has(/bad|kv move/) || (settings.isProtected === true && has(/remove/));
   const isSound = failsAfter === undefined && !isRefused && (isOnlyTag || before.length === 0);
   return {
     group,
@@ -143,8 +144,15 @@ export const randomStory = (seed: number): Story => {
       ...(luck.chance(0.1) && !settings.hasWindow ? [failedCreation(luck, first)] : []),
       ...early,
       { app: first, isSound: true },
-      ...(first[group]?.isProtected && luck.chance(0.6)
-        ? [{ app: withoutGroups(first, ...luck.one([[group], groupsOf(first)])) }]
+      ...(isGuarded(first, group) && (first[group]?.isProtected ? luck.chance(0.6) : seed % 2 === 0)
+        ? [
+            {
+              app: withoutGroups(
+                first,
+                ...(first[group]?.isProtected ? luck.one([[group], groupsOf(first)]) : [group]),
+              ),
+            },
+          ]
         : []),
       ...before,
       {
@@ -220,12 +228,14 @@ const rolledBack = (first: App, app: App, more: Partial<Deployment> = {}): Story
 const store = (members: string) => kv('shards', { members, waits: false });
 
 const PROTECTED = kv('pet', { isProtected: true });
+const UNPROTECTED = kv('pet', { isProtected: false });
 const BESIDE_WEB = { ...PROTECTED, web: WEB };
 const IN_SECOND_STACK = withKv(PROTECTED, { inSecondStack: true });
 const WITHOUT_KV = { app: withoutGroups(PROTECTED, 'kv') };
 
 export const STORIES = {
   'a protected group is removed twice': { group: 'kv', steps: [created(PROTECTED), WITHOUT_KV, WITHOUT_KV] },
+  'a group with volumes is removed': { group: 'kv', steps: [created(kv('pet')), WITHOUT_KV] },
   'an older branch lacks a protected group and its neighbour': {
     group: 'kv',
     steps: [created(BESIDE_WEB), { app: withoutGroups(BESIDE_WEB, 'kv', 'web') }],
@@ -240,15 +250,19 @@ export const STORIES = {
   ),
   'a group is unprotected, removed and declared again': {
     group: 'kv',
-    steps: [PROTECTED, kv('pet'), WITHOUT_KV.app, kv('pet')].map(created),
+    steps: [PROTECTED, UNPROTECTED, WITHOUT_KV.app, kv('pet')].map(created),
   },
   'the end of a protection is rolled back': {
     group: 'kv',
-    steps: [created(PROTECTED), { app: kv('pet'), failsAfter: 'all' }, WITHOUT_KV],
+    steps: [created(PROTECTED), { app: UNPROTECTED, failsAfter: 'all' }, WITHOUT_KV],
   },
   'a new protected group is cancelled': {
     group: 'web',
     steps: [created(web()), { app: BESIDE_WEB, failsAfter: 1 }],
+  },
+  'a release follows a rollback': {
+    group: 'web',
+    steps: [...rolledBack(web(), web({ type: NEW_TYPE })).steps, created(web({ image: IMAGES.new }))],
   },
   'a release is rolled back': rolledBack(web(), web({ image: IMAGES.new })),
   'a freeze holds a rollback': rolledBack(web(), web({ type: NEW_TYPE }), {
@@ -327,11 +341,11 @@ export const STORIES = {
   },
   'a cluster moves to another stack': {
     group: 'kv',
-    steps: [created(kv('etcd')), created(kv('etcd', { inSecondStack: true }))],
+    steps: [created(kv('etcd', { isProtected: false })), created(kv('etcd', { inSecondStack: true }))],
   },
   'a pet moves into a construct of another stack': {
     group: 'kv',
-    steps: [created(kv('pet')), { app: kv('pet', { inSecondStack: true, isMoved: true }) }],
+    steps: [created(UNPROTECTED), { app: kv('pet', { inSecondStack: true, isMoved: true }) }],
   },
   'a moved group is rolled back': rolledBack(web(), web({ isMoved: true }), {
     beforeRollback: 'a user freezes',
