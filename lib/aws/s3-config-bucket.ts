@@ -35,7 +35,7 @@ export function s3ConfigBucket(options: {
       if (bytes.length > LARGEST_BYTES) throw tooLarge(key, bytes.length);
       const text = utf8Text(bytes);
       if (text === undefined) throw new RefusedError(`"${key}" is ${NOT_UTF8}`);
-      return { text, metadata: object.Metadata ?? {} };
+      return { text };
     },
     // S3 lists the newest version of a key first (S3 User Guide, "Listing objects in a versioning-enabled bucket"). Unlike
     // HeadObject, the list also works for an object that the function may not read.

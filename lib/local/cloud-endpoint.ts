@@ -203,19 +203,12 @@ export const cloudEndpoint = (
     },
     'Cloud.CutOff': befall('cutOff'),
     'Cloud.Reconnect': befall('reconnect'),
-    'Cloud.Put': async ({ Key, Text, Metadata: given }) => {
-      const Metadata = Object.fromEntries(
-        Object.entries(Object(given)).map(([key, value]) => [
-          key.toLowerCase(),
-          textOf(`Metadata.${key}`, value),
-        ]),
-      );
+    'Cloud.Put': async ({ Key, Text }) => {
       await s3.send(
         new PutObjectCommand({
           Bucket: bucket,
           Key: textOf('Key', Key),
           Body: textOf('Text', Text),
-          Metadata,
         }),
       );
       return { Key };

@@ -79,8 +79,6 @@ export interface GroupAlarms {
 
 interface ConfigObject {
   readonly text: string;
-  /** The user-defined metadata, by lower-case key. */
-  readonly metadata: Readonly<Record<string, string>>;
 }
 
 export interface ConfigBucket {

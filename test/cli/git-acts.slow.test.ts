@@ -36,7 +36,7 @@ describe('a changed file', () => {
       await operate(world, 'group unwatch web');
       const tagged = web('ami-0abc', TAG);
       expect(await merge(world, tagged)).toMatchObject(refused(/unwatch.*holdfast group watch web/));
-      await world.upload('groups/web.json', JSON.stringify(tagged), { holdfast: 'strict' });
+      await world.upload('groups/web.json', JSON.stringify(tagged));
       await world.advance(60);
       expect((await world.view('web')).Watch).toBe('free');
       expect(await plan(world, tagged, '--markdown')).toMatchObject(warned(/Undoes the unwatch/));

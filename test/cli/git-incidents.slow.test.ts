@@ -8,7 +8,6 @@ import type { World } from '../support/world.js';
 
 const ALONE = { alone: true };
 const KEY = 'groups/web.json';
-const STRICT = { holdfast: 'strict' };
 
 const web = (ImageId: string, properties = {}) => cattle('web', 1, { run: { ImageId }, properties });
 /** One subnet is given as `SubnetId`, which a rollback has to replace. */
@@ -19,8 +18,8 @@ const placed = (ImageId: string, Subnets: string[], instance = {}) =>
 const images = (world: World) => world.members('web').map(({ imageId }) => imageId);
 const merge = (world: World, spec: SpecDocument, flags = '--strict') =>
   holdfast(world, `group commit - --changed --wait --timeout 30m ${flags}`, { stdin: JSON.stringify(spec) });
-const upload = async (world: World, spec: SpecDocument, metadata?: Record<string, string>, key = KEY) => {
-  await world.upload(key, JSON.stringify(spec), metadata);
+const upload = async (world: World, spec: SpecDocument, key = KEY) => {
+  await world.upload(key, JSON.stringify(spec));
   await world.advance(300);
   return world.result(key);
 };
@@ -93,49 +92,45 @@ describe('a strict job that runs again', () => {
 });
 
 describe('an upload', () => {
-  for (const metadata of [STRICT, undefined])
-    scenario(
-      `keeps a rollback ${metadata ? 'with' : 'without'} the metadata, and a notice lasts until the revert`,
-      async (world) => {
-        for (const image of ['ami-0abc', 'ami-0def']) await upload(world, web(image), metadata);
-        await rollBack(world);
-        expect(await upload(world, web('ami-0def'), metadata)).toMatchObject({
-          groups: [{ skipped: true, warnings: [expect.stringContaining('rolled back')] }],
+  scenario(
+    'keeps a rollback, and a notice lasts until the revert',
+    async (world) => {
+      for (const image of ['ami-0abc', 'ami-0def']) await upload(world, web(image));
+      await rollBack(world);
+      expect(await upload(world, web('ami-0def'))).toMatchObject({
+        groups: [{ skipped: true, warnings: [expect.stringContaining('rolled back')] }],
+      });
+      expect(images(world)).toEqual(['ami-0abc']);
+      for (const line of ['status', 'group describe web'])
+        expect(await holdfast(world, line)).toMatchObject({
+          exitCode: 0,
+          out: expect.stringMatching(/differs from file.*ImageId/is),
         });
-        expect(images(world)).toEqual(['ami-0abc']);
-        for (const line of ['status', 'group describe web'])
-          expect(await holdfast(world, line)).toMatchObject({
-            exitCode: 0,
-            out: expect.stringMatching(/differs from file.*ImageId/is),
-          });
-        await upload(world, web('ami-0abc'), metadata);
-        await world.api('Group.SetSize', { ID: 'web', Size: 2 });
-        await world.settle('web');
-        expect((await holdfast(world, 'status')).out).not.toContain('differs');
-      },
-      ALONE,
-    );
+      await upload(world, web('ami-0abc'));
+      await world.api('Group.SetSize', { ID: 'web', Size: 2 });
+      await world.settle('web');
+      expect((await holdfast(world, 'status')).out).not.toContain('differs');
+    },
+    ALONE,
+  );
 
   scenario(
-    'with the metadata refuses a conflict, and leaves a destroyed group alone',
+    'refuses a conflict, and leaves a destroyed group alone',
     async (world) => {
-      await upload(world, web('ami-0abc'), STRICT);
+      await upload(world, web('ami-0abc'));
       await upload(world, web('ami-0def'));
-      expect(await upload(world, web('ami-0abc'), STRICT)).toMatchObject({
+      expect(await upload(world, web('ami-0abc'))).toMatchObject({
         groups: [{ changed: true, warnings: [] }],
       });
       await world.commit(web('ami-0abc', { Tags: { a: 'b' } }));
       for (const key of ['proposed/web.json', KEY])
-        expect(await upload(world, web('ami-0def'), STRICT, key)).toMatchObject({
+        expect(await upload(world, web('ami-0def'), key)).toMatchObject({
           outcome: 'refused',
           issues: [expect.stringContaining('conflict at Tags.a')],
         });
-      expect(await upload(world, web('ami-0def'), { holdfast: 'strikt' })).toMatchObject({
-        issues: [expect.stringContaining('not "strikt"')],
-      });
       await world.api('Group.Destroy', { ID: 'web' });
       await world.advance(300);
-      expect(await upload(world, web('ami-0abc'), STRICT)).toMatchObject({
+      expect(await upload(world, web('ami-0abc'))).toMatchObject({
         groups: [{ differs: 'the group is destroyed' }],
       });
       expect(images(world)).toEqual([]);
@@ -147,7 +142,7 @@ describe('an upload', () => {
     'of a hidden file or another type is ignored, and its result says so',
     async (world) => {
       for (const key of ['groups/zk.conf', 'groups/._web.json', 'groups/.old/web.json'])
-        expect(await upload(world, web('ami-0abc'), undefined, key)).toMatchObject({ outcome: 'ignored' });
+        expect(await upload(world, web('ami-0abc'), key)).toMatchObject({ outcome: 'ignored' });
       expect(await world.api('Group.List', {})).toEqual({ Groups: [] });
     },
     ALONE,

@@ -38,6 +38,7 @@ const AWS = [
   'dynamodb scan',
   's3 cp',
   's3 ls',
+  's3 rm',
   's3 sync',
   's3api wait',
   'cloudwatch describe-alarms',

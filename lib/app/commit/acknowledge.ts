@@ -38,7 +38,7 @@ const takesBackFailure = ({ record, origin, parsed: { spec } }: Proposal): boole
 };
 
 /** A file follows its own last version, whatever others have committed since. */
-const previousDocument = (record: GroupRecord, { mark, upload }: Origin): CommittedRevision | undefined => {
-  const file = mark ? lastFile(record) : upload && record.upload?.document;
+const previousDocument = (record: GroupRecord, { mark }: Origin): CommittedRevision | undefined => {
+  const file = mark && lastFile(record);
   return record.history.find((it) => (file ? it.number === file.revision : isFromDocument(it)));
 };

@@ -59,7 +59,7 @@ const restoresSpec = (
   (origin.mark ?? origin.stack) === undefined &&
   Boolean(adoption.hasOwn || (restoresGroups && fleetFreeze));
 
-/** Records a document as the group's last file. An upload without the strict mode replaces only a mark of the same file. */
+/** Records a document as the group's last file. */
 export const documentFields = (
   record: GroupRecord | undefined,
   { name, mark, upload }: Origin,
@@ -72,7 +72,7 @@ export const documentFields = (
   return {
     ...followed,
     upload: { ...uploadMark(record, upload), allocation: written.spec.allocation, document },
-    ...((mark !== undefined || record?.applied?.file === name) && { applied: { ...document, file: name } }),
+    applied: { ...document, file: name },
   };
 };
 

@@ -154,10 +154,8 @@ const recordDocument = async (
   const { record, documentSize: size } = proposal;
   if (record === undefined) return;
   const isNewSize = size !== undefined && size !== lastDocumentSize(record);
-  const { mark, upload } = request.origin;
-  const isNewUpload = upload !== undefined && record.upload?.document?.specHash !== record.specHash;
   const acknowledged = acknowledgedBy(proposal);
-  const wakes = mark !== undefined || isNewUpload || Object.keys(acknowledged).length > 0;
+  const wakes = request.origin.mark !== undefined || Object.keys(acknowledged).length > 0;
   if (!isNewSize && !wakes) return;
   await runtime.store.command(
     record.id,

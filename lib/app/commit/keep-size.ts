@@ -1,6 +1,4 @@
-import { agreeAt } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
-import { comparable } from '../../core/group/item-size.js';
 import { originOf } from '../../core/revision/origin.js';
 import { keptSize, lastDocumentSize } from '../../core/scaling/kept-size.js';
 import { type Allocation, declaredSize, followsLoad, type Revision } from '../../core/spec/group-spec.js';
@@ -8,7 +6,7 @@ import { withAllocation } from '../../core/spec/with-allocation.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
 import type { Findings } from './findings.js';
-import { type Origin, uploadKey } from './origin.js';
+import type { Origin } from './origin.js';
 
 interface Stored {
   readonly record: GroupRecord | undefined;
@@ -44,7 +42,7 @@ const sizeToKeep = (asked: ParsedSpec, stored: Stored): Findings & { readonly al
     return {
       allocation,
       says: [
-        `Allocation did not change in ${origin.mark ? 'the document' : origin.name}: the later scale to ${declaredSize(allocation)} stays`,
+        `Allocation did not change in the document: the later scale to ${declaredSize(allocation)} stays`,
       ],
     };
   const written = documentSizeOf(asked, origin);
@@ -83,13 +81,9 @@ const sizeToKeep = (asked: ParsedSpec, stored: Stored): Findings & { readonly al
 /** As in `kubectl apply`, an Allocation that the file did not change does not undo a later scale. */
 const keepsScale = (
   { spec: { allocation } }: ParsedSpec,
-  { record, current, origin, repeatsAllocation }: Stored,
+  { record, current, repeatsAllocation }: Stored,
 ): Allocation | undefined => {
   if (record === undefined || current === undefined || record.watch === 'destroyed') return undefined;
-  const last =
-    record.watch === 'watched' && record.upload?.key === uploadKey(origin) ? record.upload : undefined;
-  const repeatsUpload =
-    last !== undefined && agreeAt({ ...comparable(last.allocation) }, { ...comparable(allocation) }, []);
   const scaled = JSON.stringify(current.spec.allocation) !== JSON.stringify(allocation);
-  return (origin.mark ? repeatsAllocation : repeatsUpload) && scaled ? current.spec.allocation : undefined;
+  return repeatsAllocation && scaled ? current.spec.allocation : undefined;
 };

@@ -7,6 +7,7 @@ import { isFromDocument } from '../../core/revision/history.js';
 import { originOf } from '../../core/revision/origin.js';
 import type { ParsedSpec } from '../../ports/spec-parser.js';
 import type { Runtime } from '../runtime.js';
+import { type Origin, uploadKey } from './origin.js';
 import { readSteps } from './read-steps.js';
 
 /** The last document that was committed with `--changed`, or else an upload that no other document has followed. */
@@ -15,6 +16,12 @@ export const lastFile = ({ applied, upload, history }: GroupRecord): AppliedDocu
   const isFollowed = (history.find(isFromDocument)?.number ?? 0) > upload.document.revision;
   return isFollowed ? undefined : { ...upload.document, file: `s3:${upload.key}` };
 };
+
+/** Earlier releases stored most uploads without `applied`. Such a file follows its own last version, whatever was committed since. */
+const lastUpload = ({ applied, upload }: GroupRecord, origin: Origin): AppliedDocument | undefined =>
+  upload?.document && upload.key === uploadKey(origin) && upload.document.revision > (applied?.revision ?? 0)
+    ? { ...upload.document, file: `s3:${upload.key}` }
+    : undefined;
 
 /** The properties of a document, at any size. 0.6.0 stored only its hashes, so it is unknown once its revision is pruned and the group differs. */
 export const appliedProperties = async (
@@ -38,8 +45,9 @@ export const lastApplied = async (
   { store }: Pick<Runtime, 'store'>,
   record: GroupRecord,
   written: ParsedSpec,
+  origin: Origin,
 ): Promise<AppliedDocument | undefined> => {
-  const recorded = lastFile(record);
+  const recorded = lastUpload(record, origin) ?? lastFile(record);
   if (recorded !== undefined) return recorded;
   const entry = newestDocument(record);
   const stored = entry && (await store.spec(record.id, entry.specHash))?.properties;

@@ -21,10 +21,10 @@ export interface Skipped {
   readonly applied: AppliedDocument;
 }
 
-export const ROLLED_BACK =
+const ROLLED_BACK =
   'The document is skipped, because it has not changed and its config was rolled back: revert the file, or add "Allow": ["overwrite"] to try again';
 
-export const hasRolledBackConfig = ({ record, applied, written }: Skipped): boolean => {
+const hasRolledBackConfig = ({ record, applied, written }: Skipped): boolean => {
   const { configHash } = record.history.find(({ number }) => number === applied.revision) ?? written.spec;
   return record.watch !== 'destroyed' && leftRevision(record, configHash) !== undefined;
 };
@@ -77,13 +77,24 @@ const WATCH_STATES = {
   destroyed: 'destroyed',
 };
 
+const differingPaths = async ({ store }: Runtime, record: GroupRecord, written: ParsedSpec) => {
+  const stored = (await store.spec(record.id, record.specHash))?.properties ?? null;
+  return changedPaths(stored, asStored(written.properties, stored));
+};
+
+/** A later scale stays in effect after any commit of the document, so it does not count. */
+export const differsBeyondSize = async (runtime: Runtime, written: ParsedSpec): Promise<boolean> => {
+  const record = await runtime.store.read(written.spec.id);
+  if (record?.watch !== 'watched') return true;
+  return (await differingPaths(runtime, record, written)).some(([key]) => key !== 'Allocation');
+};
+
 const difference = async (
-  { store }: Runtime,
+  runtime: Runtime,
   { record, written, applied }: Skipped,
 ): Promise<string | undefined> => {
   if (record.watch !== 'watched') return `the group is ${WATCH_STATES[record.watch]}`;
-  const stored = (await store.spec(record.id, record.specHash))?.properties ?? null;
-  const paths = changedPaths(stored, asStored(written.properties, stored));
+  const paths = await differingPaths(runtime, record, written);
   if (paths.length === 0) return undefined;
   const [last] = record.history.filter(({ number }) => number > applied.revision);
   return `${keyNames(paths)}${last === undefined ? '' : `; the last change was ${describeChange(last)}`}`;

@@ -102,9 +102,6 @@ const put: Command = {
   name: 'put',
   summary: 'upload a file to the config bucket: groups/… commits it, proposed/… only plans',
   words: [KEY, { name: 'FILE', help: 'what to upload, or - for standard input' }],
-  flags: [
-    { flags: '--metadata <key=value>', help: 'as in aws s3 cp; holdfast=strict means --changed --strict' },
-  ],
   examples: ['holdfast cloud put groups/web.json examples/quickstart.json'],
   run: async (context, given) => {
     localOnly(context);
@@ -114,10 +111,8 @@ const put: Command = {
         `"${Key}" would do nothing; give a key that starts with groups/ to commit, or proposed/ to plan`,
       );
     }
-    const metadata = given.text('metadata');
-    const described = metadata === undefined ? {} : { Metadata: pairs(metadata.split(',')) };
     const { text } = await readText(context, given.word(1));
-    await (await context.targetToChange()).cloud('Cloud.Put', { Key, Text: text, ...described });
+    await (await context.targetToChange()).cloud('Cloud.Put', { Key, Text: text });
     return { text: `Uploaded ${Key}; the outcome will be in results/${Key}`, json: { key: Key } };
   },
 };

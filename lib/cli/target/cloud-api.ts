@@ -70,7 +70,7 @@ export interface CloudApi {
   'Cloud.SetSpeed': { params: { Speed: number }; result: CloudClock };
   /** Writes an object of the config bucket, as an upload to S3 would. */
   'Cloud.Put': {
-    params: { Key: string; Text: string; Metadata?: Readonly<Record<string, string>> };
+    params: { Key: string; Text: string };
     result: { Key: string };
   };
   'Cloud.Get': { params: { Key: string }; result: { Key: string; Text: string } };

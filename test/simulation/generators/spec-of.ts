@@ -109,7 +109,7 @@ export const specOf = (plane: PlaneName, group: string, wanted: Wanted): SpecDoc
 
 /** An upload confirms in advance that it may shrink its group. */
 export const uploadedProperties = ({ plane, group, wanted }: Upload): Json =>
-  merged(specOf(plane, group, wanted).Properties, { Allow: ['shrink'] });
+  merged(specOf(plane, group, wanted).Properties, { Allow: ['shrink', 'overwrite'] });
 
 /** A story's user means every rename and removal of a volume. */
 const otherVolumes = ({ kind, disk }: Wanted): string[] =>
