@@ -124,8 +124,16 @@ export type ReadTemplate = (
   otherStacks?: ReadonlyMap<string, string>,
 ) => Promise<{
   readonly facts: readonly CloudParams<'Cloud.Add'>[];
-  readonly groups: readonly { readonly id: string; readonly properties: Json }[];
+  readonly groups: readonly DeclaredInTemplate[];
 }>;
+
+/** A group's resource in a template. */
+export interface DeclaredInTemplate {
+  readonly id: string;
+  readonly properties: Json;
+  readonly waits: boolean;
+  readonly onRemoval: 'destroy' | 'unwatch' | 'retain';
+}
 
 /** Runs a session on an instance for `holdfast shell`. */
 export type OpenSession = (

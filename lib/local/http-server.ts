@@ -3,11 +3,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 /**
  * Creates an HTTP server that survives every request: `node:http` ends the process when a listener throws or rejects. The listener
  * gets only requests whose target `new URL` accepts; Node's parser also lets through others, such as `//`.
+ *
+ * Only the client closes an idle connection. A server's timeout races with the next request whenever either process is busy for
+ * some seconds, and a client cannot tell whether such a request took effect (Node.js, "request.reusedSocket").
  */
 export const httpServer = (
   listener: (request: IncomingMessage, response: ServerResponse) => unknown,
 ): Server =>
-  createServer(async (request, response) => {
+  createServer({ keepAliveTimeout: 0 }, async (request, response) => {
     const refuse = (status: number, error: string) => {
       response.writeHead(status, { 'content-type': 'application/json', 'x-content-type-options': 'nosniff' });
       response.end(JSON.stringify({ error }));

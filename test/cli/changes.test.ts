@@ -178,9 +178,9 @@ const LINES = [
     },
   },
   {
-    line: 'group destroy-instance web i-1 i-2',
+    line: 'group destroy-instance web i-1 i-2 --yes',
     answers: { 'Group.ReplaceInstances': () => committed('Draining 2 instances') },
-    sent: { ID: 'web', Instances: ['i-1', 'i-2'] },
+    sent: { ID: 'web', Instances: ['i-1', 'i-2'], Confirm: true },
     out: 'Replacing i-1, i-2 of group web\n  Draining 2 instances\n',
     json: {
       id: 'web',
@@ -193,9 +193,9 @@ const LINES = [
     },
   },
   {
-    line: 'group destroy-instance web i-1 --shrink',
+    line: 'group destroy-instance web i-1 --shrink --yes',
     answers: { 'Group.ReplaceInstances': () => committed('Terminating 1 instances') },
-    sent: { ID: 'web', Instances: ['i-1'], Shrink: true },
+    sent: { ID: 'web', Instances: ['i-1'], Shrink: true, Confirm: true },
     out: 'Destroying i-1 of group web\n  Terminating 1 instances\n',
     json: {
       id: 'web',

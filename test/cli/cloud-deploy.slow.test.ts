@@ -97,7 +97,7 @@ describe('holdfast cloud deploy on the local cloud', { timeout: LIMIT_MS }, () =
     const { plane, holdfast, deploy } = await aCloud();
     const twice = synth(({ group }) => ['one', 'two'].map((id) => group(id, pet())));
     expect((await deploy(twice, '--pretend')).err).toContain(IN_USE);
-    await deploy(synth(({ group }) => group('one', pet())));
+    await deploy(synth(({ group }) => group('one', { ...pet(), properties: { Protect: false } })));
     await holdfast('freeze one --reason test');
     for (const { id } of plane.members('one')) plane.cloud.ec2.others.terminate(id);
     await plane.clock.advance(300_000);

@@ -31,11 +31,19 @@ const deploy = (text: string, more = '') => {
     readTemplate: async (template, region) => localTemplate(template, region),
     answers: {
       'Cloud.Zones': () => ({ Zones: ['eu-west-1a'] }),
+      'Cloud.Get': ({ Key }) => ({ Key, Text: '[]' }),
+      'Cloud.Put': ({ Key }) => ({ Key }),
       'Cloud.Add': ({ ID }) => ({ ID, About: {} }),
       'Group.CommitGroups': ({ Specs = [] }) => ({
         Groups: Specs.map(
           ({ ID }) =>
-            ({ ID, Plan: 'Managing 2 instances', Changed: true, Warnings: [] }) as unknown as Committed,
+            ({
+              ID,
+              Plan: 'Managing 2 instances',
+              Changed: true,
+              Destroys: 0,
+              Warnings: [],
+            }) as unknown as Committed,
         ),
       }),
       'Group.DescribeGroup': ({ ID }) => groupView({ ID }),
@@ -51,11 +59,14 @@ describe('holdfast cloud deploy', () => {
     expect(out).toBe('Deployed web\n');
     expect(sent.map(({ method }) => method)).toEqual([
       'Cloud.Zones',
+      'Cloud.Get',
       'Cloud.Add',
       'Group.CommitGroups',
+      'Group.CommitGroups',
+      'Cloud.Put',
       'Group.DescribeGroup',
     ]);
-    expect(sent[2]?.params.Specs).toEqual([{ ID: 'web', Properties: properties }]);
+    expect(sent[4]?.params.Specs).toEqual([{ ID: 'web', Properties: properties }]);
   });
 
   it.each([

@@ -79,9 +79,10 @@ describe('holdfast flavor restore', () => {
       answers: { ...answers(BACKUP), 'Flavor.Healthy': () => cluster('healthy', 'unhealthy') },
     };
     const ran = await run('flavor restore kv --confirm kv --timeout 1m', given);
-    expect([ran.exitCode, ran.took]).toEqual([0, 60_000]);
+    expect([ran.exitCode, ran.took]).toEqual([4, 60_000]);
     expect(ran.out).toContain('The cluster is not healthy yet, and waits for:\n  i-2 to join');
     const json = await run('flavor restore kv --confirm kv --timeout 0 --json', given);
+    expect(json.exitCode).toBe(0);
     expect(documentOf(json)).toMatchObject({
       healthy: false,
       waitsFor: [expect.stringContaining('i-2'), '1 member to be launched'],

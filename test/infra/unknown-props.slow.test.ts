@@ -64,6 +64,12 @@ describe('an unknown prop', () => {
     ]);
   });
 
+  it('names volumes for the blockDevices of an Instance', () => {
+    expect(unknownOf(group('disks', untyped({ blockDevices: [] })))).toEqual([
+      expect.stringMatching(/"blockDevices" has no effect: .*"volumes".*"rootVolume"/),
+    ]);
+  });
+
   it('is not reported if it is undefined, or once it is acknowledged', () => {
     expect(unknownOf(group('unset', untyped({ protect: undefined })))).toEqual([]);
     const spread = group('spread', untyped({ owner: 'ops' }));

@@ -60,6 +60,16 @@ describe('httpServer', () => {
     expect(await Promise.all(statuses)).toEqual([500, 500, undefined, 400]);
   });
 
+  it('sets no timer that could close a connection while its client sends the next request', async () => {
+    const timeouts: Promise<number>[] = [];
+    const port = await listen(({ socket }, response) => {
+      timeouts.push(once(response, 'close').then(() => socket.timeout ?? 0));
+      response.end();
+    });
+    await statusOf(port, { method: 'GET', path: '/' });
+    expect(await Promise.all(timeouts)).toEqual([0]);
+  });
+
   it('creates every HTTP server of the product', () => {
     const files = ['bin', 'lib']
       .flatMap((root) =>

@@ -212,7 +212,7 @@ describe('the destroy of voters with volumes', () => {
     ]);
   });
 
-  story('warns of the quorum: a terminal asks, and a script continues', async (world) => {
+  story('warns of the quorum: a terminal asks, and a script needs --yes', async (world) => {
     await converge(world, B, A);
     const warning =
       'destroying b can take the quorum from a: 1 of 3 voters would be healthy, because members with Volumes stay in the member list. Shrink b or grow a first';
@@ -227,12 +227,24 @@ describe('the destroy of voters with volumes', () => {
       expect(asked.join().replaceAll('\n', ' ')).toContain(warning);
       expect((await world.record('b')).watch).toBe('watched');
     }
-    expect((await holdfast(world, 'group destroy b --expect 1')).exitCode).toBe(0);
+    expect((await holdfast(world, 'group destroy b --expect 1')).exitCode).toBe(1);
+    expect((await holdfast(world, 'group destroy b --expect 1 --yes')).exitCode).toBe(0);
     expect((await world.record('b')).watch).toBe('destroying');
   });
 });
 
 describe('the plan of a destroy', () => {
+  story(
+    "says that a cluster's data is on no volume, unless another group continues the cluster",
+    async (world) => {
+      await converge(world, managers('a', 3), managers('b', 1));
+      expect(await plan(world, 'b')).toEqual([]);
+      expect(await plan(world, 'a b')).toContain(
+        "destroying b deletes its cluster's data, which is on no volume",
+      );
+    },
+  );
+
   story('names the databases that use an etcd, by its name or by its addresses', async (world) => {
     const etcd = (id: string, hosts: readonly number[], flavor = {}) =>
       inShop(id, 'etcd', hosts, { flavor: { Cluster: id, ...flavor }, Encryption: 'none' });
@@ -272,6 +284,6 @@ describe('the plan of a destroy', () => {
     await converge(world, managers('a', 1), managers('b', 1), inShop('web', 'swarm/worker', 1));
     expect(await plan(world, 'b')).toEqual([]);
     expect(await plan(world, 'web')).toEqual([]);
-    expect((await plan(world, 'a b'))[0]).toContain('the group web (swarm/worker) depends on a');
+    expect((await plan(world, 'a b')).join()).toContain('the group web (swarm/worker) depends on a');
   });
 });

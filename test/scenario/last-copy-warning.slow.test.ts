@@ -25,7 +25,7 @@ const warns = async (world: World, words: string) =>
 describe("a command that terminates a cluster's last copy", () => {
   for (const flag of ['', ' --shrink'])
     scenario(
-      `asks on a terminal, and warns a script: destroy-instance${flag}`,
+      `asks on a terminal, and fails a script: destroy-instance${flag}`,
       async (world) => {
         const [only] = await start(world, managers(1, LOSS));
         const line = `group destroy-instance ${ID} ${only}${flag}`;
@@ -33,9 +33,13 @@ describe("a command that terminates a cluster's last copy", () => {
         const questions: string[] = [];
         const replies = (question: string) => (questions.push(question) > 0 ? 'n' : '');
         expect((await holdfast(world, line, { types: [], replies })).exitCode).not.toBe(0);
+        expect(await holdfast(world, line)).toMatchObject({
+          exitCode: 1,
+          err: expect.stringContaining('--yes'),
+        });
         await world.advance(120);
         expect([questions, idsOf(world, ID)]).toEqual([[expect.stringMatching(WARNING)], [only]]);
-        const { exitCode, out } = await holdfast(world, `${line}${flag && ' --yes'}`);
+        const { exitCode, out } = await holdfast(world, `${line} --yes`);
         expect([exitCode, out]).toEqual([0, expect.stringMatching(/warning: .*last known copy/)]);
         expect(out).not.toContain('One member stays');
         await world.advance(180);

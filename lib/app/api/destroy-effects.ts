@@ -1,6 +1,7 @@
 import { hasJoined, placesKept, type VoterGroup } from '../../core/cluster/shared-cluster.js';
 import { membersWithData } from '../../core/cluster/without-list.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
+import { hasClusterOnRootDisks } from '../../core/group/stack-protection.js';
 import { isPresent } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { firstOf } from '../../core/text/first-of.js';
@@ -13,7 +14,7 @@ import type { Runtime } from '../runtime.js';
 
 type Effects = Pick<Result<'Group.Destroy'>, 'Warnings' | 'RisksQuorum' | 'KeepsParameters'>;
 
-/** The effects of the destroy of a cluster's voters on other groups. The groups of `together` are destroyed with it. */
+/** The effects of the destroy of a cluster's voters on its data and on other groups. The groups of `together` are destroyed with it. */
 export const destroyEffects = async (
   runtime: Runtime,
   group: GroupRecord,
@@ -36,7 +37,10 @@ export const destroyEffects = async (
       foundingPath(runtime, it) !== path &&
       (namesMember(it, revision) || (!continues && usesCluster(runtime, it, path))),
   );
+  const losesData =
+    staying.length === 0 && hasClusterOnRootDisks(revision) && membersWithData(own.records).length > 0;
   const Warnings = [
+    ...(losesData ? [`destroying ${group.id} deletes its cluster's data, which is on no volume`] : []),
     ...(risk === undefined ? [] : [risk]),
     ...(dependents.length === 0 ? [] : [dependentsText(own, dependents)]),
   ];

@@ -1,14 +1,16 @@
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Json } from '../../core/base/json.js';
 import { addressWarning } from '../address-warning.js';
 import type { Command, Context, ReadTemplate } from '../command.js';
-import { groupFile, listFolder, readText } from '../documents.js';
+import { type GroupFile, groupFile, listFolder, placed, readText } from '../documents.js';
 import { Failure, usage } from '../failure.js';
 import { addressesInUse } from '../local-addresses.js';
+import type { DeployedGroup } from '../local-stacks.js';
 import { PRETEND, pretends } from '../options/pretend-option.js';
 import { oneLine } from '../render/terminal-text.js';
 import type { Target } from '../target/target.js';
-import { objectOf } from '../template/template.js';
+import { confirmsItself, whyDeploymentFails, withDeploymentWarning } from '../template/deployment-refusal.js';
+import { objectOf, sectionOf } from '../template/template.js';
 import { commitGroups, diffGroups } from './group-commit.js';
 import { TIMEOUT, timeoutOf, waitForAll } from './group-wait.js';
 
@@ -18,13 +20,13 @@ const TEMPLATE = '.template.json';
 
 export const deployTemplate: Command = {
   name: 'deploy',
-  summary: 'commit the groups of a synthesized CDK stack, with the network that they are in',
+  summary: 'deploy the groups of a synthesized CDK stack, with the network that they are in',
   words: [{ name: 'TEMPLATE', help: 'what cdk synth wrote, such as cdk.out/Swarm.template.json' }],
   flags: [
     ...PRETEND,
     {
       flags: '-y, --yes',
-      help: 'skip confirmation, even if many instances are terminated or launched at once',
+      help: 'skip confirmation, even if many instances are launched at once',
     },
     TIMEOUT,
   ],
@@ -48,7 +50,7 @@ export const deployTemplate: Command = {
     const { facts, groups } = await readTemplate(
       text,
       (Zones[0] ?? 'eu-west-1a').replace(/[a-z]$/, ''),
-      await otherStacks(context, file, text),
+      /"Fn::(?:ImportValue|GetStackOutput)"/.test(text) ? await otherStacks(context, file) : new Map(),
     ).catch((cause: unknown) => {
       const why =
         cause instanceof RangeError
@@ -58,7 +60,16 @@ export const deployTemplate: Command = {
             : String(cause);
       throw new Failure('InvalidInput', `"${name}" cannot be deployed: ${why}`, { cause, exitCode: 2 });
     });
-    if (groups.length === 0) throw usage(`"${file}" declares no group of Holdfast`);
+    // Loaded only here: the flavors are slow to load.
+    const { LocalStacks, requireNoneDropped } = await import('../local-stacks.js');
+    const [stack, stacks] = [basename(file, TEMPLATE), await LocalStacks.read(target)];
+    const lacking = stacks.removedFrom(stack, groups);
+    if (groups.length + lacking.length === 0) throw usage(`"${file}" declares no group of Holdfast`);
+    const elsewhere = lacking.length === 0 ? [] : groupIdsIn(await otherStacks(context, file));
+    requireNoneDropped(lacking, elsewhere);
+    // A protected group that moves waits for its new stack.
+    const removed = lacking.filter(({ isProtected }) => !isProtected);
+    const removals = removed.length === 0 ? {} : { removed: removed.map(({ id }) => id) };
     const vpc = facts.map(({ Fields }) => Fields.vpc).find((it) => !String(it ?? 'vpc-').startsWith('vpc-'));
     if (vpc !== undefined)
       throw new Failure(
@@ -76,22 +87,85 @@ export const deployTemplate: Command = {
     };
     if (pretends(given)) {
       for (const fact of await missingFacts(target, facts)) await target.cloud('Cloud.Add', fact);
-      const plans = await diffGroups(context, await fileOf(groups));
-      return { text: plans.text, json: { ...objectOf(plans.json), ...warned } };
+      const plans =
+        groups.length === 0 ? undefined : await diffGroups(context, asDeployment(await fileOf(groups)));
+      const lines = removed.map(
+        ({ id, onRemoval }) => `${id} leaves the stack, and would ${REMOVALS[onRemoval]}`,
+      );
+      return {
+        text: [plans?.text ?? [], lines].flat().join('\n'),
+        json: { groups: [], ...objectOf(plans?.json), ...removals, ...warned },
+      };
     }
     for (const fact of facts) await target.cloud('Cloud.Add', fact);
     const told: Json[] = [];
     // Groups are committed in sequence, as CloudFormation does with dependent groups.
     for (const group of groups) {
-      const committed = await commitGroups(context, await fileOf([group]), given.flag('yes'));
+      const written = await fileOf([group]);
+      const isAllowed = confirmsItself(group.properties);
+      if (!isAllowed) await requireNoQuestion(target, written);
+      const committed = await commitGroups(context, written, isAllowed || given.flag('yes'));
       context.io.stderr.write(`${committed.text}\n`);
+      await stacks.add(stack, group);
+      if (!group.waits) continue;
       const waited = await waitForAll(context, target, { ids: [group.id], wanted: 'converged', timeout });
       told.push(waited.json ?? null);
     }
-    const ids = groups.map(({ id }) => id);
-    return { text: `Deployed ${ids.join(', ')}`, json: { groups: told, ...warned } };
+    for (const group of removed) {
+      await removeGroup(context, target, group, timeout);
+      await stacks.remove(group.id);
+    }
+    const lines = [
+      ...(groups.length === 0 ? [] : [`Deployed ${groups.map(({ id }) => id).join(', ')}`]),
+      ...(removed.length === 0 ? [] : [`Removed ${removed.map(({ id }) => id).join(', ')} from the stack`]),
+    ];
+    return { text: lines.join('\n'), json: { groups: told, ...removals, ...warned } };
   },
 };
+
+const REMOVALS = { destroy: 'be destroyed', unwatch: 'be unwatched', retain: 'stay watched' } as const;
+
+const propertiesOf = ({ specs }: GroupFile, id: string): Json =>
+  specs.find(({ ID }) => ID === id)?.Properties ?? null;
+
+/** The file, with a warning for each plan that a stack could not confirm. */
+const asDeployment = (written: GroupFile): GroupFile => ({
+  ...written,
+  warned: (plans) =>
+    written.warned(plans).map((plan) => withDeploymentWarning(plan, propertiesOf(written, plan.ID))),
+});
+
+/** Neither a terminal nor `--yes` answers a question that fails a stack. */
+async function requireNoQuestion(target: Target, written: GroupFile): Promise<void> {
+  const { Groups } = await placed(written, () =>
+    target.call('Group.CommitGroups', { ...written.declares, Pretend: true }),
+  );
+  for (const plan of Groups) {
+    const why = whyDeploymentFails(plan, propertiesOf(written, plan.ID));
+    if (why !== undefined)
+      throw new Failure('Refused', `the deployment of group "${plan.ID}" fails, because ${why}`);
+  }
+}
+
+/** Applies the removal policy. A refusal fails nothing, as in CloudFormation's cleanup. */
+async function removeGroup(
+  context: Context,
+  target: Target,
+  { id: ID, onRemoval }: DeployedGroup,
+  timeout: number,
+): Promise<void> {
+  if (onRemoval === 'retain') return;
+  const request = { ID, RequestId: context.world.random.id() };
+  try {
+    await target.call(onRemoval === 'destroy' ? 'Group.Destroy' : 'Group.Unwatch', request);
+  } catch (error) {
+    if (!(error instanceof Failure) || !['NotFound', 'Refused'].includes(error.code)) throw error;
+    if (error.code === 'Refused')
+      context.io.stderr.write(`warning: ${ID} stays: ${oneLine(error.message)}\n`);
+    return;
+  }
+  if (onRemoval === 'destroy') await waitForAll(context, target, { ids: [ID], wanted: 'destroyed', timeout });
+}
 
 /** A plan needs the resources that its groups name. It must not change one that running groups use. */
 async function missingFacts(target: Target, facts: Declared['facts']): Promise<Declared['facts']> {
@@ -101,17 +175,25 @@ async function missingFacts(target: Target, facts: Declared['facts']): Promise<D
   return facts.filter(({ ID }) => !known.has(ID));
 }
 
-/** The texts of the templates in the same folder, by stack, if this one uses another stack's values. */
-async function otherStacks(
-  context: Context,
-  file: string,
-  text: string,
-): Promise<ReadonlyMap<string, string>> {
+/** The texts of the templates in the same folder, by stack. */
+async function otherStacks(context: Context, file: string): Promise<ReadonlyMap<string, string>> {
   const texts = new Map<string, string>();
-  if (file === '-' || !/"Fn::(?:ImportValue|GetStackOutput)"/.test(text)) return texts;
+  if (file === '-') return texts;
   const folder = dirname(file);
   for (const name of (await listFolder(context, folder))?.files ?? [])
     if (name.endsWith(TEMPLATE))
       texts.set(name.slice(0, -TEMPLATE.length), (await readText(context, join(folder, name))).text);
   return texts;
 }
+
+/** A file that is no template declares no group. */
+const groupIdsIn = (templates: ReadonlyMap<string, string>): readonly string[] =>
+  [...templates.values()].flatMap((text) => {
+    try {
+      return [...sectionOf(objectOf(JSON.parse(text)), 'Resources').values()]
+        .filter(({ Type }) => Type === 'Custom::HoldfastGroup')
+        .map(({ Properties }) => String(objectOf(Properties).GroupId));
+    } catch {
+      return [];
+    }
+  });

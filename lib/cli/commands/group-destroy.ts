@@ -120,9 +120,8 @@ async function confirmEnd(
   }
   if (pretends(given)) return;
   if (expected !== undefined) {
-    // A count confirms the names, and not the harm to another group. A script continues.
-    if (risksQuorum && context.io.interactive && !given.flag('yes'))
-      await confirm(context, `this destroys ${names}${warned}`);
+    // A count confirms the names, and not the harm to another group.
+    if (risksQuorum && !given.flag('yes')) await confirm(context, `this destroys ${names}${warned}`);
     return;
   }
   const retained = async () => including(retainedIn(views ?? (await describedGroups(target, ids))));

@@ -1,7 +1,4 @@
-import type { Committed } from '../../app/api-types.js';
 import { mapInFlight } from '../../core/base/in-flight.js';
-import type { Json } from '../../core/base/json.js';
-import { plural } from '../../core/text/plural.js';
 import type { CommandResult, Context, Given } from '../command.js';
 import { destroyWarnings } from '../destroy-warnings.js';
 import { Failure, failureText, usage } from '../failure.js';
@@ -12,6 +9,7 @@ import { changedLines, specTexts, storedIfReadable } from '../spec-change.js';
 import { findApiFunction } from '../target/find-api-function.js';
 import { onAws } from '../target/on-aws.js';
 import type { ApiFunction } from '../target/stack-outputs.js';
+import { withDeploymentWarning } from './deployment-refusal.js';
 import { readStack } from './read-stack.js';
 import type { SynthesizedStack } from './read-template.js';
 import { objectOf } from './template.js';
@@ -108,7 +106,10 @@ async function planOf(context: Context, { id, properties }: Commit): Promise<Pla
     const plan = await target.call('Group.DescribeUpdate', { Spec: { ID: id, Properties: properties } });
     if (!plan.Changed) return { plan, lines: [] };
     const { before, after } = await specTexts(target, id, properties);
-    return { plan: withShrinkWarning(plan, properties), lines: changedLines(before, after, context.paint) };
+    return {
+      plan: withDeploymentWarning(plan, properties),
+      lines: changedLines(before, after, context.paint),
+    };
   } catch (error) {
     if (!(error instanceof Failure) || !['InvalidInput', 'Refused'].includes(error.code)) throw error;
     const reason = error.issues.length > 0 ? failureText(error).replaceAll('\n', '; ') : error.message;
@@ -116,17 +117,6 @@ async function planOf(context: Context, { id, properties }: Commit): Promise<Pla
       `would be refused, unless the deployment first changes the control plane or the resource named here: ${reason}`,
     ]);
   }
-}
-
-/** A deployment cannot ask for confirmation. */
-function withShrinkWarning(plan: Committed, properties: Json): Committed {
-  if ([objectOf(properties).Allow].flat().includes('shrink')) return plan;
-  if (plan.Destroys === 0) {
-    const asks = `the deployment will fail, unless the group's properties have "Allow": ["shrink"]: ${plan.Question}`;
-    return plan.Question === undefined ? plan : { ...plan, Warnings: [...plan.Warnings, asks] };
-  }
-  const warning = `the deployment will fail, because it would terminate ${plural(plan.Destroys, 'instance')} at once: add "Allow": ["shrink"] to the group's properties, or shrink it in steps`;
-  return { ...plan, Warnings: [...plan.Warnings, warning] };
 }
 
 const asSection = ({ id, says, warnings, lines }: Unplanned): PlannedGroup => ({

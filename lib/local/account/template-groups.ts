@@ -14,7 +14,15 @@ export interface TemplateGroups {
   /** The resources that the groups reference, in the form that `Cloud.Add` takes. */
   readonly facts: readonly AccountFact[];
   /** The groups, in the order in which CloudFormation creates them. */
-  readonly groups: readonly { readonly id: string; readonly properties: Json }[];
+  readonly groups: readonly TemplateGroup[];
+}
+
+interface TemplateGroup {
+  readonly id: string;
+  readonly properties: Json;
+  /** The deployment waits until the group has converged. */
+  readonly waits: boolean;
+  readonly onRemoval: 'destroy' | 'unwatch' | 'retain';
 }
 
 const GROUP = 'Custom::HoldfastGroup';
@@ -133,10 +141,18 @@ export const templateGroups = (
   const values = valuesOf(template, { region, account, ...(outputOf && { outputOf }) });
   const text = (value: unknown): string => values.text(value);
   const facts = networkOf(template, values);
-  const groups = inOrder(resources.filter(([, { Type }]) => Type === GROUP)).map(({ Properties = {} }) => ({
-    id: text(Properties.GroupId),
-    properties: JSON.parse(text(Properties.Properties)) as Json,
-  }));
+  const groups = inOrder(resources.filter(([, { Type }]) => Type === GROUP)).map(
+    ({ Properties = {}, DeletionPolicy }): TemplateGroup => ({
+      id: text(Properties.GroupId),
+      properties: JSON.parse(text(Properties.Properties)) as Json,
+      waits: String(Properties.Wait) !== 'false',
+      onRemoval: String(DeletionPolicy).startsWith('Retain')
+        ? 'retain'
+        : Properties.OnDelete === 'destroy'
+          ? 'destroy'
+          : 'unwatch',
+    }),
+  );
   const declared = JSON.stringify(groups);
   // These follow the subnets. Alarms that no group names are the control plane's own, or of no use here.
   const named = resources.flatMap(([id, { Type, Properties = {} }]): AccountFact[] => {

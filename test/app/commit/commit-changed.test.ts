@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseAll } from '../../../lib/app/api/declared.js';
 import type { Params, SpecDocument } from '../../../lib/app/api-types.js';
-import { commitGroups } from '../../../lib/app/commit/commit-groups.js';
+import { commitChanged } from '../../../lib/app/commit/commit-changed.js';
 import { finishCommit } from '../../../lib/app/commit/finish-commit.js';
 import { documentReader } from '../../../lib/config/document-reader.js';
 import { instanceId } from '../../../lib/core/base/ids.js';
@@ -31,14 +31,14 @@ const rolledBack = async (release = web('b')) => {
 };
 const upload = (key: string, spec: SpecDocument) =>
   run(async (runtime) => {
-    const origin = { name: `s3:${key}`, upload: { key, sequencer: '01' } } as const;
+    const origin = { name: `s3:${key}`, upload: { key, sequencer: '01' }, strict: true } as const;
     const request = {
       specs: parseAll(runtime, [spec]),
       pretend: key.startsWith('proposed/'),
       confirm: false,
       origin,
     };
-    return (await commitGroups(runtime, { ...request, basis: 'document' }))[0];
+    return (await commitChanged(runtime, { ...request, basis: 'document' }))[0];
   });
 
 describe.each([

@@ -65,7 +65,14 @@ describe('the groups of a template', () => {
     };
     expect(templateGroups(template, PLACE)).toEqual({
       facts: [{ Kind: 'alarms', ID: 'web-errors', Fields: {} }],
-      groups: [{ id: 'web', properties: ['web-errors', 'resolve:ssm:/images/web', 'balancer.invalid'] }],
+      groups: [
+        {
+          id: 'web',
+          properties: ['web-errors', 'resolve:ssm:/images/web', 'balancer.invalid'],
+          waits: true,
+          onRemoval: 'unwatch',
+        },
+      ],
     });
   });
 
