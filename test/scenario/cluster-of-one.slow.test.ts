@@ -418,7 +418,8 @@ describe.each(['swarm', 'kubernetes'] as const)('groups of one that share a %s c
     }
     const old = all(world);
     await holdfast(world, 'freeze --reason work');
-    for (const id of GROUPS) await holdfast(world, `group destroy-instance ${id} ${idsOf(world, id)[0]}`);
+    for (const id of GROUPS)
+      await holdfast(world, `group destroy-instance ${id} ${idsOf(world, id)[0]} --yes`);
     await world.advance(60);
     world.before(async ({ operation, input }) => {
       if (operation === 'UpdateItem' && JSON.stringify(input).includes('"drain"'))

@@ -9,7 +9,9 @@ export const confirmsItself = (properties: Json): boolean =>
 
 /** Why a stack's request with this plan would fail, or `undefined` if it needs no confirmation that it lacks. */
 export function whyDeploymentFails(plan: Committed, properties: Json): string | undefined {
-  if (plan.Destroys === 0 || confirmsItself(properties)) return undefined;
+  if (confirmsItself(properties)) return undefined;
+  if (plan.Destroys === 0)
+    return plan.Question && `it needs "Allow": ["shrink"] in the group's properties: ${plan.Question}`;
   return `it would terminate ${plural(plan.Destroys, 'instance')} at once: add "Allow": ["shrink"] to the group's properties, or shrink it in steps`;
 }
 
