@@ -190,7 +190,7 @@ export const LAUNCH_STORIES: Stories<LaunchCause> = {
         lossUnder(world, { kind: 'no-capacity', subnet: 'subnet-1' });
         return { edit: { [LOGICAL_IDS]: ['10.0.2.20'] }, mayLoseData: () => true };
       },
-      shows: '10.0.1.20 binds the pet to its zone',
+      shows: /10.0.1.20 binds the pet to its zone.*"Abandon"/s,
       omits: /add a subnet/,
       steps: ['wait', `edit ${TYPES}`, `edit ${LOGICAL_IDS}`],
     },

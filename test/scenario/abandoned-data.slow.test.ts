@@ -230,6 +230,19 @@ describe('a release that has not converged', () => {
     expect(attachedNames(world)).toEqual(['home']);
   });
 
+  story('is reverted in its file after OnFailure has rolled its rename back', async (world) => {
+    await deploy(world, pet(HOME));
+    await release(
+      world,
+      withKeys(failing(RENAMED), { Updating: { HealthTimeout: '2m', OnFailure: 'rollback' } }),
+    );
+    await world.advance(480);
+    expect((await world.record(ID)).history[0]?.origin).toBe('rollback');
+    await world.commit(pet(HOME));
+    await world.settle(ID);
+    expect(attachedNames(world)).toEqual(['home']);
+  });
+
   story('is reverted to its former Backup.Keep, but not below it', async (world) => {
     await deploy(world, backups(14));
     await release(world, backups(28, '6h', BAD));
