@@ -56,7 +56,7 @@ const common = (
   trials: readonly Samples[],
   messagesOf: (samples: Samples) => readonly string[] | undefined,
 ): readonly string[] => {
-  const gist = (message: string) => message.replace(/(?<=bytes, not )\d+/, '');
+  const gist = (message: string) => message.replace(/(?<=bytes, not )\d+(?:; remove \d+)?/, '');
   let kept: readonly string[] | undefined;
   for (const samples of trials) {
     const messages = messagesOf(samples);
