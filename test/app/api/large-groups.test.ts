@@ -10,6 +10,7 @@ import { sampleInstance } from '../../contract/sample-group.js';
 import { call, directRuntime } from '../../support/direct-api.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { memoryTable } from '../../support/memory-store.js';
+import { withKeys } from '../../support/scenario/scenario-losses.js';
 import { cattle, pets } from '../../support/scenario/scenario-specs.js';
 import { isThorough } from '../../support/thorough.js';
 
@@ -46,8 +47,9 @@ describe("a command that would exceed the size limit of the group's item", () =>
     await commit(db('a'));
     await onRecord('a');
     const advice = /400 volumes on record that it does not declare.*holdfast volume forget db/;
-    await expect(commit(db('b'))).rejects.toThrow(advice);
-    await expect(commit(db('b'), { Pretend: true })).rejects.toThrow(advice);
+    const others = withKeys(db('b'), { Abandon: ids('a', 200, 128).map((id) => `pet ${id}`) });
+    await expect(commit(others)).rejects.toThrow(advice);
+    await expect(commit(others, { Pretend: true })).rejects.toThrow(advice);
     expect(await commit(db('a', 200, { Init: ['#!/bin/sh', 'true'] }))).toMatchObject({ Changed: true });
   });
 

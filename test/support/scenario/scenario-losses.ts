@@ -76,7 +76,7 @@ export const attachedNames = (world: World): readonly (string | undefined)[] =>
 
 /** Returns the result of an upload as text. */
 export const uploadAnswer = async (world: World, spec: SpecDocument): Promise<string> => {
-  await world.upload('groups/db.json', JSON.stringify(spec), { holdfast: 'strict' });
+  await world.upload('groups/db.json', JSON.stringify(spec));
   await world.advance(20);
   const { outcome, issues = [] } = Object(await world.result('groups/db.json'));
   return [outcome, ...issues].join(': ');

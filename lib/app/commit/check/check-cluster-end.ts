@@ -1,4 +1,5 @@
 import { isPresent } from '../../../core/member/instance.js';
+import { hasEverBooted } from '../../../core/revision/record-evidence.js';
 import { volumeHolding } from '../../../core/spec/abandon.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { foundingPath } from '../../health/ended-cluster.js';
@@ -16,8 +17,7 @@ export const hasClusterData = ({ record, current, records, members, volumes }: C
   // An unwatched group's volumes stay on record after they are tagged for another group.
   const recorded = record.watch === 'watched' ? (record.volumes ?? []) : [];
   const places = [...recorded, ...(volumes?.kept ?? []).map(placeOfVolume)];
-  const hasBeenHealthy = record.steady !== undefined || record.tried !== undefined;
-  return hasBeenHealthy && places.some(({ name }) => current?.volumes?.some((it) => it.name === name));
+  return hasEverBooted(record) && places.some(({ name }) => current?.volumes?.some((it) => it.name === name));
 };
 
 /** Returns the software and the parameter path that identify the cluster of a group with voting members. */
