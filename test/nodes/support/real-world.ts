@@ -21,6 +21,8 @@ import { withSecretsKey } from '../../../lib/local/ssm/secrets-key.js';
 import { pacedClock } from '../../../lib/local/time/paced-clock.js';
 import type { FlavorRegistry } from '../../../lib/ports/flavor.js';
 import type { GroupStore } from '../../../lib/ports/group-store.js';
+import type { ReleaseName } from '../../released/releases.js';
+import { releasedCode } from '../../support/released.js';
 import { type DeployedPlane, deployTemplate } from '../../support/scenario/scenario-deploy.js';
 import { withoutDuration } from '../../support/scenario/scenario-duration.js';
 import { planeTemplate } from '../../support/scenario/scenario-template.js';
@@ -59,6 +61,8 @@ export interface RealWorldOptions
   readonly realTime?: true;
   /** Certificates expire after five minutes, and `world.aged` can slow the servers' starts and fill volumes. */
   readonly aged?: true;
+  /** This release is deployed until `plane.deploy()`. Its nodes may write secrets without the key. */
+  readonly release?: ReleaseName;
 }
 
 /** The control plane over real nodes, on a clock that skips ahead while the control plane only waits for it. */
@@ -159,6 +163,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     ports = [],
     untuned,
     aged,
+    release,
     amis = {},
     image: first = DEFAULT_IMAGE,
     ...forNodes
@@ -174,6 +179,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
   const clock = pacedClock({ onError: (error) => void problems.push(textOf(error)) });
   const authoriseNode = nodeAuthoriser(STACK, (id) => cloud.ec2.instance(id)?.instanceProfile, {
     secureStrings: () => cloud.ssm.secureStrings(),
+    allowsDefaultKey: release !== undefined,
   });
   const onError = ({ where, error }: { where: string; error: unknown }) =>
     void problems.push(`${where}: ${textOf(error)}`);
@@ -217,6 +223,7 @@ export async function startRealWorld(options: RealWorldOptions = {}): Promise<Re
     onInvoke: () => {},
   });
   plane.runSchedules(false);
+  if (release !== undefined) plane.deploy(await releasedCode(release));
   for (const name of flavors?.known ?? []) {
     for (const document of flavors?.find(name)?.documents ?? [])
       cloud.ssm.putDocument(plane.documentName(document.name), withSecretsKey(document, plane.secretsKey));
