@@ -39,7 +39,7 @@ export const groupWarnings = (
   ...bootObstacles(pluginsOf(spec), flavors).map(({ message }) => message),
 ];
 
-/** EC2 User Guide, "Enable stop protection for your EC2 instances". The key is released, so it is not refused. */
+/** EC2 User Guide, "Enable stop protection for your EC2 instances". The key is not refused, because the user sets it on purpose. */
 const protectionWarnings = ({ instance: { properties } }: Pick<GroupSpec, 'instance'>): readonly string[] =>
   isJsonObject(properties) &&
   isJsonObject(properties.RunInstancesInput) &&

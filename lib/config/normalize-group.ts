@@ -34,8 +34,8 @@ const flavorMeant = (flavor: Json): Json =>
   isJsonObject(flavor) ? mapFlavorParts(flavor, withNumericVersion) : flavor;
 
 /**
- * The form that is stored. The plugins stay as written, because they are hashed. The rest is normalized, so that an
- * earlier release can read it after a downgrade.
+ * The form that is stored. The plugins stay as written, because they are hashed. The rest is normalized, so that
+ * equal documents are stored alike.
  */
 export const groupToStore = (properties: Json): Json => {
   if (!isJsonObject(properties)) return properties;

@@ -33,7 +33,7 @@ const agentDocumentProblem = (text: string): string | undefined => {
     : undefined;
 };
 
-/** Refuses a cloud-init document where a flavor runs a file. Earlier releases accepted it, so stored groups are not checked. */
+/** Refuses a cloud-init document where a flavor runs a file. Stored groups are not checked, because they must still load. */
 export const scriptMistakes = (scripts: readonly UserScript[]): readonly Mistake[] =>
   scripts.flatMap(({ path, kind, text }) => {
     const message = kind === 'file' ? agentDocumentProblem(text) : undefined;

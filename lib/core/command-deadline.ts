@@ -9,7 +9,7 @@ import { lastLine } from './text/last-line.js';
 /** The exit code of a command that reached its node after its deadline, and changed nothing. */
 export const EXPIRED = 69;
 
-/** The value of the variable `Deadline` in a command of an earlier release. */
+/** The value of the variable `Deadline` in a command that is sent without one. */
 export const NO_DEADLINE = 'none';
 
 /** A node's clock may be this far ahead without shortening the time for delivery. */

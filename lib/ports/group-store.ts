@@ -94,7 +94,7 @@ export interface OpenCommit {
     readonly id: GroupId;
     readonly specHash: SpecHash;
     readonly before: number;
-    /** The watch state that the commit saw. Absent for a new group, and in the records of earlier releases. */
+    /** The watch state that the commit saw. Absent for a new group, or if it is unknown. */
     readonly watch?: WatchState;
     /** The `Size` in the document. The stored spec may hold the group's current size instead. */
     readonly documentSize?: number;

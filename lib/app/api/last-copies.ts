@@ -71,7 +71,7 @@ const lastCopies = async (
   return copies.map(({ id }) => id);
 };
 
-/** The group's record may list a volume of an earlier member. Earlier releases did not store a member's volume IDs. */
+/** The group's record may list a volume of an earlier member. Without `volumes`, the member's own IDs are unknown. */
 const hasOwnVolumes = ({ disks }: InstanceRecord): boolean =>
   disks !== undefined && disks.volumes?.length !== 0;
 

@@ -27,7 +27,7 @@ export const isUnchangedTakeover = async (
   const { id, stackResources, stackUpdates, history } = group;
   const [predecessor] = declaring(resourcesOf(group));
   if (predecessor?.document !== undefined) return predecessor.document === document;
-  // The unknown resource's last request is on record since 0.5.0. Its version differs in another stack.
+  // The unknown resource's last request may be on record. Its version differs in another stack.
   const request = stackUpdates?.find(({ replaces }) => !stackResources?.some((it) => it.id === replaces));
   if (predecessor !== undefined && request?.version === version) return true;
   const current = await readableRevision(runtime, group);

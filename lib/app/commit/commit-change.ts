@@ -99,7 +99,7 @@ const stackUpdatesAfter = (
 };
 
 /**
- * No resource declares a new group, unless the group is restored or an earlier release's handler sends it. A restore adopts this control
+ * No resource declares a new group, unless the group is restored or a stack's request names no resource. A restore adopts this control
  * plane's instances. An empty group has none, so the fleet's freeze is the sign of its restore.
  */
 const stackResourcesAfter = (

@@ -17,13 +17,13 @@ export const lastFile = ({ applied, upload, history }: GroupRecord): AppliedDocu
   return isFollowed ? undefined : { ...upload.document, file: `s3:${upload.key}` };
 };
 
-/** Earlier releases stored most uploads without `applied`. Such a file follows its own last version, whatever was committed since. */
+/** A stored upload may lack `applied`. Such a file follows its own last version, whatever was committed since. */
 const lastUpload = ({ applied, upload }: GroupRecord, origin: Origin): AppliedDocument | undefined =>
   upload?.document && upload.key === uploadKey(origin) && upload.document.revision > (applied?.revision ?? 0)
     ? { ...upload.document, file: `s3:${upload.key}` }
     : undefined;
 
-/** The properties of a document, at any size. 0.6.0 stored only its hashes, so it is unknown once its revision is pruned and the group differs. */
+/** The properties of a document, at any size. Without `specHash`, they are unknown once its revision is pruned and the group differs. */
 export const appliedProperties = async (
   { store }: Pick<Runtime, 'store'>,
   { id, history }: GroupRecord,
@@ -63,7 +63,7 @@ export const lastApplied = async (
   };
 };
 
-/** An earlier release may have dropped the document from the history. The oldest revision after the gap then stands for it. */
+/** A stored history may lack the document. The oldest revision after the gap then stands for it. */
 const newestDocument = ({ history, revision }: GroupRecord): CommittedRevision | undefined => {
   const document = history.find(isFromDocument);
   const oldest = history.findLast(({ number }, index) => number === revision - index);

@@ -36,8 +36,8 @@ const resumesData = (draft: Draft): boolean => {
 };
 
 /**
- * The `Restore` with which a destroyed group was last created, if the commit returns to that group's data. Earlier releases did not
- * record it, so the group's oldest revision in the history stands in.
+ * The `Restore` with which a destroyed group was last created, if the commit returns to that group's data. If the record
+ * lacks it, the group's oldest revision in the history stands in.
  */
 export const lastRestore = async (runtime: Runtime, draft: Draft): Promise<Archive['restore']> => {
   const { record } = draft;

@@ -1,7 +1,7 @@
 import type { EndingCertificate } from '../../core/cluster/certificate.js';
 import type { ProbeAnswer } from '../../ports/flavor.js';
 
-/** The line that `certificates.sh` writes to standard error, which earlier releases ignore. */
+/** The line that `certificates.sh` writes to standard error. */
 const ENDS = /^holdfast: certificate (\S{1,64}) ends (\S{20,30})$/gm;
 
 /** The certificates that nodes report as expiring within 14 days. */

@@ -10,7 +10,7 @@ import type { Flavor, FlavorRegistry } from '../../ports/flavor.js';
 export interface KeyRules {
   /** Rules within the key, and between it and other keys. */
   readonly mistakes?: (properties: JsonObject, group: GroupFacts) => readonly Mistake[];
-  /** Rules for new commits only. A stored spec may break them, because an earlier release accepted it. */
+  /** Rules for new commits only. A stored spec may break them, and must still load. */
   readonly newMistakes?: (properties: JsonObject) => readonly Mistake[];
   /** Rules between the key and a valid flavor. They run again when a plugin has prepared its boot scripts. */
   readonly flavorMistakes?: (properties: JsonObject, flavor: ValidFlavor) => readonly Mistake[];

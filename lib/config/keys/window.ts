@@ -67,7 +67,7 @@ const mistakes = (properties: JsonObject): readonly Mistake[] =>
       : [];
   });
 
-/** Rules for new commits only, because earlier releases accepted these zones. */
+/** Rules for new commits only, because stored specs may have these zones. */
 const newMistakes = (properties: JsonObject): readonly Mistake[] =>
   windowsOf(properties).flatMap(({ window: { TimeZone: zone }, path }) => {
     const message = typeof zone === 'string' && isKnownZone(zone) ? zoneMistake(zone) : undefined;

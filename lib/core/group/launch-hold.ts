@@ -5,7 +5,7 @@ import type { Market } from '../spec/group-spec.js';
 
 /**
  * Evidence against some of a group's launch candidates (docs/internals/protocol/orders.md#failed-launches). Without `quota`, `evacuated` or
- * `failure`, one pool had insufficient capacity. Earlier releases read each entry as a shortage, and ignore it after `until`.
+ * `failure`, one pool had insufficient capacity.
  */
 export interface LaunchHold {
   readonly market?: Market;
@@ -16,7 +16,7 @@ export interface LaunchHold {
   /** The candidates are not tried before this time. */
   readonly until: Instant;
   readonly reason: string;
-  /** The account's quota for `instanceType` is used up. An earlier release stores no type, and means the whole market. */
+  /** The account's quota for `instanceType` is used up. Without a type, that applies to the whole market. */
   readonly quota?: true;
   /** The class of a shortage that is not simply EC2's. */
   readonly class?: RefusalClass;

@@ -24,7 +24,7 @@ export interface SetAside {
   readonly by?: Actor;
   /** For `standby` and `detached`: when a pass took the member out of service. It stays in service until the budget allows that. */
   readonly since?: Instant;
-  /** For `standby`: its `BeforeEnd` hook has failed, and only its termination ends the entry. Earlier releases see a standby. */
+  /** For `standby`: its `BeforeEnd` hook has failed, and only its termination ends the entry. */
   readonly retained?: true;
   /** For `detached`: the instance has left its group. The entry is kept until the instance terminates or is taken back. */
   readonly left?: true;

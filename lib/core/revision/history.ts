@@ -85,7 +85,7 @@ const landmarks = (group: RevisionHistory): readonly CommittedRevision[] => {
   ].filter((it) => it !== undefined);
 };
 
-/** Whether a user's file or template made a revision. Earlier releases recorded an edit like a file. */
+/** Whether a user's file or template made a revision. A stored edit without `edited` counts as a file. */
 export const isFromDocument = (entry: CommittedRevision): boolean =>
   (['api', 'upload'].includes(originOf(entry)) || entry.reverts === true) && !entry.edited;
 

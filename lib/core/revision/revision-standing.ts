@@ -20,7 +20,7 @@ export const revisionStanding = (
   rollouts: readonly Rollout[] = [],
 ): RevisionStanding => {
   const rolledBackFrom = history.some((entry) => entry.number === number && (entry.left || entry.imagesLeft));
-  // Release 0.1.0 stored only `steady`.
+  // A record may have only `steady`.
   if (finished.includes(number) || steady?.number === number)
     return { evidence: 'converged', failure: undefined, rolledBackFrom };
   const failure = rollouts

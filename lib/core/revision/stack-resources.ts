@@ -8,7 +8,7 @@ export interface StackResource {
   readonly request?: string;
   /** It no longer declares the group. It stays on record, so that a repeated Delete is not taken for the unknown resource's. */
   readonly deleted?: true;
-  /** The unknown resource has no request on record: a user committed the group, or a stack did before 0.5.0. */
+  /** The unknown resource has no request on record: a user committed the group, or a stack that named no resource. */
   readonly presumed?: true;
 }
 
@@ -27,7 +27,7 @@ const UNKNOWN = 'unknown';
 /** The list of a restored group. */
 export const ONE_UNKNOWN: Resources = [{ id: UNKNOWN }];
 
-/** A group from an earlier release has no list, and counts as declared by one unknown resource. */
+/** A stored group without a list counts as declared by one unknown resource. */
 export const resourcesOf = (group: {
   readonly stackResources?: Resources;
   readonly stackUpdates?: unknown;

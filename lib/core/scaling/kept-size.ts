@@ -3,7 +3,7 @@ import { declaredSize, followsLoad, type GroupSpec, type Scaling } from '../spec
 import { sizeLimits, withinLimits } from './size-limits.js';
 
 /**
- * The `Size` of the last committed document. It is unknown once a rollback or an earlier release has changed the size:
+ * The `Size` of the last committed document. It is unknown once something else, such as a rollback, has changed the size:
  * otherwise a document whose new `Size` was rolled back could never set that size again.
  */
 export const lastDocumentSize = ({ lastDocument, declared }: GroupRecord): number | undefined =>

@@ -15,7 +15,7 @@ import { wholeInstances } from './whole-instances.js';
 export interface Learned {
   /** One for each source that is not a queue, in the order of `Track`. */
   readonly models: readonly Model[];
-  /** One for each model whose source has been read. Earlier releases drop them, and size the group by `models` alone. */
+  /** One for each model whose source has been read. Without them, `models` alone sizes the group. */
   readonly outlooks?: readonly Outlook[];
   /** The measured time from launch to service. */
   readonly bootSeconds?: number;

@@ -23,8 +23,7 @@ export const declaredEncryption = (properties: Json): Encryption | undefined =>
   encryptionOf(isJsonObject(properties) ? properties.Encryption : undefined);
 
 /**
- * The Properties as stored. A plaintext cluster has no `Encryption` key: earlier releases know only such clusters, and hold a
- * group that has an unknown key.
+ * The Properties as stored. A plaintext cluster has no `Encryption` key.
  */
 export const withEncryption = (properties: Json, step: Encryption): Json => {
   if (!isJsonObject(properties)) return properties;

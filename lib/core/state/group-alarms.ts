@@ -17,7 +17,7 @@ export const alarmsOf = (facts: StateFacts, now: Instant): readonly ProblemAlarm
   return [...shown.flatMap((it) => alarmOf(it) ?? []), ...(hidden ?? [])];
 };
 
-/** An earlier release has stored a problem that raised no alarm then. Only a pass starts the clock. */
+/** Whether a stored problem raises an alarm, but has no clock yet. Only a pass starts the clock. */
 export const lacksAlarmClock = (facts: StateFacts, now: Instant): boolean =>
   troubledSince(facts.status) === undefined &&
   !isObserved(facts) &&
@@ -47,7 +47,7 @@ const raisesRolloutAlarm = ({ rollout }: Pick<GroupStatus, 'rollout'>): boolean 
 
 /**
  * Adds the time since which the rollout has raised its alarm. The sweep tells by it which group has raised that alarm first. A problem
- * that an earlier release has stored gets no time, so that an upgrade sends no message.
+ * that is stored without one gets no time, so that an upgrade sends no message.
  */
 export const withRolloutClock = <Part extends Pick<GroupStatus, 'rollout'>>(
   before: Pick<GroupStatus, 'rollout'>,

@@ -49,7 +49,7 @@ export const hiddenProblems = (groups: readonly AlarmingGroup[], now: Instant): 
       .filter(({ facts, alarms }) =>
         isDivergence ? troubledSince(facts.status) !== undefined : alarms.includes(alarm),
       )
-      // Only an earlier release stores no time.
+      // A problem that is stored without a time counts as the first.
       .map((group) => ({ ...group, since: RAISED_SINCE[alarm](group.facts) ?? 0 }))
       .sort((one, other) => one.since - other.since);
     return others.flatMap(({ id, facts, since }) => {

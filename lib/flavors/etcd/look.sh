@@ -7,7 +7,7 @@
 #   end <number of lines before this one>
 # Exit 0 normally. Exit 67: this member sees no quorum; the output is as above, or empty. Exit 66: unknown, as this node is not (yet) in its
 # group's cluster; the output is `unfounded` and `end 1` if that cluster does not exist yet.
-# Each active alarm is a line `holdfast: alarm <name>` on standard error, which earlier releases ignore. So is, without a
+# Each active alarm is a line `holdfast: alarm <name>` on standard error. So is, without a
 # quorum, `holdfast: data <voter|learner|none> [index=<committed> revision=<n>]`.
 DataDir=/var/lib/etcd Address=127.0.0.1
 # shellcheck source=/dev/null

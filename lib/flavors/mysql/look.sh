@@ -8,7 +8,7 @@
 #   end <number of lines before>
 # Exit 66: the server does not answer; the output is `cluster none` if no cluster is founded yet. Exit 67: the member has data, and
 # finds no healthy member.
-# On standard error, where earlier releases read only the last line:
+# On standard error:
 #   holdfast: data <voter|none> [seqno=<last write>]   outside a primary component
 #   holdfast: stalled                                  the server was Synced, copies no data, and now hangs
 #   holdfast: silent <address>                         that member has reported itself stalled, and does not answer from here
@@ -36,7 +36,7 @@ values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
     exit 66
   fi
   [ ! -s "$Waits" ] || { say "$(cat "$Waits")"; exit 67; }
-  # A server that waits for a primary component does not answer. After all members reboot, those of earlier releases show no other sign.
+  # A server that waits for a primary component does not answer. After all members reboot, a node without `$Waits` shows no other sign.
   if has_data; then
     Peers=$(sed -n 's|^wsrep_cluster_address = gcomm://||p' "$Config" 2>/dev/null) Address=$(sed -n 's/^wsrep_node_address = //p' "$Config" 2>/dev/null)
     [ -z "$Peers" ] || others_answer || { say 'has data, and no member is healthy'; exit 67; }

@@ -30,7 +30,7 @@ export const defineDocument = ({ script, ...rest }: DocumentDefinition): NodeDoc
 export const defineDocuments = (all: readonly DocumentDefinition[]): readonly NodeDocument[] =>
   all.map(defineDocument);
 
-/** It has a default, so that the commands of an earlier release stay valid. */
+/** It has a default, so that a command can be sent by hand. */
 const DEADLINE = {
   type: 'String',
   description: 'Latest start, in Unix seconds',

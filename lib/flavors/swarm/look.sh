@@ -3,7 +3,7 @@
 #   cluster <swarm id>
 #   node <node id> <instance id or -> <manager|worker> <ready|down|unknown|disconnected> <active|pause|drain> <leader|reachable|unreachable|->
 #   end <number of lines before>
-# The notes `unbound`, `no-overlay` and `claim <node id> <instance id>` go to standard error, which earlier releases ignore.
+# The notes `unbound`, `no-overlay` and `claim <node id> <instance id>` go to standard error.
 # CANNOT_SAY: this node is not a manager of the cluster, or a leader is being elected; `cluster none` when none is founded yet.
 # QUORUM_LOST: there is no leader, and most managers cannot be reached.
 

@@ -13,7 +13,7 @@ const commandSchema = z
     error: `must have at most ${LONGEST_COMMAND} bytes: write a longer script to a file by Init, and call that`,
     abort: true,
   })
-  // Earlier releases accepted one NUL character, so stored groups may have it.
+  // Stored groups may have one NUL character.
   .regex(/^(?=\s*\S)[^\0]*(?:\0[^\0]*)?$/, 'must be a command for bash');
 
 /** A duration of whole seconds, from `least` to `most`. */

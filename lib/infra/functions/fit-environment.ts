@@ -22,7 +22,7 @@ const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(val
 
 /**
  * Measures a function's environment at synth. It refuses one that cannot fit, and warns if that depends on the deployment.
- * @param shorter replaces variables, but only if necessary: during an upgrade, the earlier release's code may run with the new environment.
+ * @param shorter replaces variables, but only if necessary: during an upgrade, the previous release's code may run with the new environment.
  */
 export function fitEnvironment(
   handler: LambdaFunction,

@@ -36,7 +36,7 @@ export const checkTargetGroups = async (
     });
     if (!type || type === 'instance') continue;
     const message = `target group "${arn}" has the target type "${type}"; name one with the type "instance"`;
-    // A rollback repeats a stored revision, which an earlier release may have accepted.
+    // A rollback repeats a stored revision, which may not pass today's rules.
     if (origin.pins !== undefined) warnings.push(message);
     else
       issues.push({ path: `Properties.Instance.Properties.TargetGroupARNs[${named.indexOf(arn)}]`, message });

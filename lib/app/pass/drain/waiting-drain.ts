@@ -30,8 +30,8 @@ const timeOf = (state: PassState, order: DrainOrder): DrainTime => {
 };
 
 /**
- * A stack can have an earlier release's documents while it is deployed, and an instance plugin has those that it was built with.
- * Released kits give their refusal no code.
+ * Whether a node's document is missing. An instance plugin has the documents of the kit that it was built with, and its refusal
+ * may have no code.
  */
 const lacksDocument = (error: unknown): error is Error =>
   error instanceof Error && /^InvalidDocument:|no node document/.test(error.message);

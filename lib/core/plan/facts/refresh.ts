@@ -37,7 +37,7 @@ export const refreshState = (
   return { due, ...(waitsFor === undefined ? {} : { waitsFor }) };
 };
 
-/** Earlier releases did not store this time. The fallback is the time of the last commit that replaced the instances. */
+/** If the record lacks this time, it is the time of the last commit that replaced the instances. */
 export const lookedUpAt = ({ lookedUp, history }: Pick<GroupRecord, 'lookedUp' | 'history'>): Instant =>
   lookedUp?.at ??
   history.find(
