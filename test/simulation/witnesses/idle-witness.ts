@@ -75,9 +75,12 @@ export const failedCattle = (
     const overdueMs = failsAdopted ? 0 : graceMs - (seemsToBoot ? lagMs : 0);
     return (LaunchFirst || mayHaveOne) && !isSilent && truth.failedAt(it, overdueMs) > now() - blindMs;
   };
+  // A drained member has left its place, and has an exception of its own. The limit goes to the members in the places first.
+  const isDrained = ({ id }: InstanceSight) => truth.exceptions.drained.has(id);
   return truth
     .takingRoom(stack, group.id, undefined)
     .filter(hasFailed)
+    .toSorted((a, b) => Number(isDrained(a)) - Number(isDrained(b)))
     .slice(0, largest)
     .map(({ id }) => id);
 };

@@ -1,0 +1,15 @@
+import type { InstanceId } from '../../core/base/ids.js';
+import type { CertificateNews } from '../../core/cluster/certificate.js';
+import type { ClusterView } from '../../core/cluster/cluster.js';
+import type { NodeNotes } from './node-notes.js';
+
+/** The results of a health check that the members' records do not hold. The rest of the pass does not change them. */
+export interface HealthFindings {
+  readonly undecided: ReadonlySet<InstanceId>;
+  /** The cluster as its members have reported it. */
+  readonly cluster: ClusterView | undefined;
+  readonly certificates: CertificateNews;
+  readonly notes: NodeNotes | undefined;
+  /** Members whose registration a target group has refused. */
+  readonly unregistered: ReadonlySet<InstanceId> | undefined;
+}
