@@ -18,7 +18,6 @@ import type {
   ServeMetrics,
   SignText,
 } from '../lib/cli/command.js';
-import type { ExitCode } from '../lib/cli/exit-code.js';
 import type { Io } from '../lib/cli/io.js';
 import { runCli } from '../lib/cli/run-cli.js';
 import { realWorld } from '../lib/cli/world.js';
@@ -26,7 +25,7 @@ import { NOT_UTF8, utf8Text } from '../lib/core/text/utf8-text.js';
 import { ownPackage } from './commands/own-package.js';
 
 /** Runs one command line in this process; gives the exit code. */
-export async function main(argv: readonly string[]): Promise<ExitCode> {
+export async function main(argv: readonly string[]): Promise<number> {
   const stopped = new AbortController();
   // The first Ctrl-C lets the command end as it sees fit, the second ends the process at once.
   const stop = () => {
@@ -88,8 +87,8 @@ const readTemplate: ReadTemplate = async (...given) =>
 const signText: SignText = async (options) => (await import('./commands/sign.js')).signText(options);
 
 /** Loaded only for `holdfast shell`. */
-const openSession: OpenSession = async (instance, where) =>
-  (await import('./commands/session.js')).openSession(instance, where);
+const openSession: OpenSession = async (...session) =>
+  (await import('./commands/session.js')).openSession(...session);
 
 function processIo(signal: AbortSignal): Io {
   const output = (stream: NodeJS.WriteStream) => ({

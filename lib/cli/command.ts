@@ -19,7 +19,8 @@ export interface CommandResult {
   readonly isDocument?: true;
   /** Absent only when everything was emitted before, line by line. */
   readonly json?: Json;
-  readonly exitCode?: ExitCode;
+  /** An `ExitCode`, or that of the command that `shell` has run. */
+  readonly exitCode?: number;
 }
 
 /** The words and options that the user gave. */
@@ -27,6 +28,8 @@ export interface Given {
   /** The command's name or alias, as typed. */
   readonly calledAs?: string;
   readonly words: readonly string[];
+  /** The last of `words`, which follow `--`; absent without it. */
+  readonly afterDashes?: readonly string[];
   /** A required argument. */
   word(index: number): string;
   flag(name: string): boolean;
@@ -135,12 +138,20 @@ export interface DeclaredInTemplate {
   readonly onRemoval: 'destroy' | 'unwatch' | 'retain';
 }
 
-/** Runs a session on an instance for `holdfast shell`. */
+/** What `holdfast shell` does on an instance. */
+export type SessionTask =
+  | { readonly kind: 'shell' }
+  | { readonly kind: 'command'; readonly command: readonly string[] }
+  | { readonly kind: 'port'; readonly port: number; readonly localPort: number };
+
+/** Runs a session on an instance for `holdfast shell`. @returns the exit code, for a command its own. */
 export type OpenSession = (
   instance: string,
   /** An AWS account, or the init process of a real node of the local cloud. */
   where: { readonly profile?: string; readonly region?: string } | { readonly pid: number },
-) => Promise<ExitCode>;
+  task: SessionTask,
+  signal: AbortSignal,
+) => Promise<number>;
 
 /**
  * Runs `ssh-keygen` for `holdfast group sign`, with the given key file or with a key of the user's that has one of the

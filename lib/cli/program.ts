@@ -21,7 +21,8 @@ export function readCommandLine(
   let shown = '';
   let complained = '';
   const program = buildProgram(entries, version, (command, given) => {
-    picked = { kind: 'run', command, given };
+    const afterDashes = argv.includes('--') ? argv.slice(argv.indexOf('--') + 1) : undefined;
+    picked = { kind: 'run', command, given: { ...given, afterDashes } };
   });
   eachOf(program, (command) => {
     command.configureOutput({

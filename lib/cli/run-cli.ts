@@ -1,7 +1,6 @@
 import type { CliWorld, Context, Given } from './command.js';
 import { COMMANDS } from './commands/index.js';
 import { withMeantName } from './did-you-mean.js';
-import type { ExitCode } from './exit-code.js';
 import { asFailure, failureDocument, failureText } from './failure.js';
 import type { Io } from './io.js';
 import {
@@ -22,18 +21,13 @@ import { chooseTargets, labelsOf, type Target, type TargetChoice } from './targe
 const WIDTH = 80;
 
 /** Runs one command line: everything that it prints goes to `io`, and the exit code is returned. */
-export async function runCli(argv: readonly string[], given: Io, world: CliWorld): Promise<ExitCode> {
+export async function runCli(argv: readonly string[], given: Io, world: CliWorld): Promise<number> {
   const io = textOnly(given);
   return runCommandLine(argv, io, world, given);
 }
 
 /** `exact` writes bytes as they are: only for documents that go into a file or another program. */
-async function runCommandLine(
-  argv: readonly string[],
-  io: Io,
-  world: CliWorld,
-  exact: Io,
-): Promise<ExitCode> {
+async function runCommandLine(argv: readonly string[], io: Io, world: CliWorld, exact: Io): Promise<number> {
   const format = formatOf(argv);
   const json = isDocumentFormat(format);
   const width = (io.stdout.isTTY && io.stdout.columns) || WIDTH;

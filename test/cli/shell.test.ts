@@ -8,16 +8,18 @@ const group = (...Instances: readonly object[]) => ({ ID: 'managers', Instances 
 
 const opened = async (line: string, view: GroupView, more: Given = {}) => {
   const sessions: unknown[] = [];
+  const tasks: unknown[] = [];
   const ran = await run(line, {
     answers: { 'Group.DescribeGroup': () => view },
     types: [],
-    openSession: async (...session) => {
-      sessions.push(session);
-      return 0;
+    openSession: async (instance, where, task) => {
+      sessions.push([instance, where]);
+      tasks.push(task);
+      return task.kind === 'command' ? 42 : 0;
     },
     ...more,
   });
-  return { ...ran, sessions };
+  return { ...ran, sessions, tasks };
 };
 
 describe('holdfast shell', () => {
@@ -40,6 +42,28 @@ describe('holdfast shell', () => {
   });
 
   it.each([
+    ['-- ls', 'i-1', { kind: 'command', command: ['ls'] }, 42],
+    [
+      'i-2 -- ls --json --help -- --port',
+      'i-2',
+      { kind: 'command', command: ['ls', '--json', '--help', '--', '--port'] },
+      42,
+    ],
+    ['--port 5432', 'i-1', { kind: 'port', port: 5432, localPort: 5432 }, 0],
+    ['i-2 --port 80:8080', 'i-2', { kind: 'port', port: 80, localPort: 8080 }, 0],
+  ])('takes "%s" without a terminal', async (words, chosen, task, exitCode) => {
+    const view = group(instance('i-1'), instance('i-2'));
+    const ran = await opened(`--stack Swarm shell managers ${words}`, view, { types: undefined });
+    expect(ran).toMatchObject({ sessions: [[chosen, {}]], tasks: [task], exitCode, out: '' });
+  });
+
+  it.each([
+    ['shell managers i-1 uptime', 'put -- before a command', 2],
+    ['shell -- managers', 'name the group before --', 2],
+    ['shell managers --', 'no command follows --', 2],
+    ['shell managers --port 80 -- ls', 'leave out --port or the command', 2],
+    ['shell managers --port 80:http', '"http" is not a port', 2],
+    ['shell managers --port 80:db:80', 'give PORT or PORT:LOCAL', 2],
     [
       'shell managers i-9 --stack Swarm',
       '"i-9" is not a running instance of group "managers"; running: i-1',

@@ -39,7 +39,7 @@ const aSite = (hasVolumes: boolean) => {
   let launched = 0;
   const launch = (
     ADDRESS: string,
-    { waiting = 'exit', exitCode = 0, isStale = false, restored = '' } = {},
+    { waiting = 'exit', exitCode = 0, isStale = false, restored = '', more = '' } = {},
   ) => {
     const id = instanceId(`i-${++launched}`);
     const [root, DataDir] = [`${site}/${id}`, `${site}/${ADDRESS}`];
@@ -64,14 +64,14 @@ const aSite = (hasVolumes: boolean) => {
       const all: Record<string, string> = { ...task?.command.parameters, ...values };
       return bash(scriptOf(document).replace(/\{\{ (\w+) \}\}/g, (_, name) => all[name] ?? ''));
     };
-    const check = (Members: string, values = {}) => {
-      const probe = cluster.probe({ ...COMMANDS, Members }, context, []);
+    const check = (Members: string, values = {}, commands = {}) => {
+      const probe = cluster.probe({ ...COMMANDS, Members, ...commands }, context, []);
       const byInstance = new Map([[id, run(probe.kind === 'each' ? probe : undefined, values)]]);
       return cluster
         .judge(COMMANDS, context, [{ id, privateIp: ADDRESS }], { kind: 'output', byInstance })
         .get(id);
     };
-    const Init = `printf $HOLDFAST_FOUNDS >founds; printf $HOLDFAST_STALE >stale; echo $HOLDFAST_STACK_TAG $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; exit ${exitCode}`;
+    const Init = `printf $HOLDFAST_FOUNDS >founds; printf $HOLDFAST_STALE >stale; echo $HOLDFAST_STACK_TAG $HOLDFAST_GROUP $HOLDFAST_RESTORED >told; touch $HOLDFAST_DATA_DIR/${id}; ${more}exit ${exitCode}`;
     const restoredVolume = restored === '' ? undefined : volumeId(restored);
     bash(cluster.prepare({ ...COMMANDS, Init, DataDir }, { ...context, restoredVolume, isStale }).init);
     const read = (file: string) =>
@@ -328,5 +328,40 @@ describe('the documents of the flavor cluster', () => {
     const empty = launch(A);
     const { exitCode } = empty.run(cluster.recover?.({ ...COMMANDS, Recover: 'touch ran' }, context, empty));
     expect([exitCode, empty.read('ran')]).toEqual([66, undefined]);
+  });
+});
+
+describe('a command that is not valid bash', () => {
+  const entry = { Name: 'a', Address: A, Votes: true, Healthy: true, Leader: true };
+  const LIST = `echo '${JSON.stringify({ Quorum: true, Members: [entry] })}'`;
+
+  it("is reported with bash's message, also before the member has started", () => {
+    const { launch } = aSite(false);
+    const [started, waiting] = [launch(A), launch(A)];
+    for (const member of [started, waiting])
+      expect(member.check('true\nfi')?.reason).toMatch(
+        /^Members is not valid bash: line 2: syntax error near unexpected token `fi'; (Members exited|it has no data)/,
+      );
+    expect(launch(B, { more: 'done; ' }).check(LIST)?.reason).toMatch(/^Init is not valid bash: .*`done'/);
+  });
+
+  it.each(['Leave', 'Remove', 'Stop', 'Recover'])(
+    'is reported in %s, which neither runs nor changes health',
+    (name) => {
+      const { check, read } = aSite(false).launch(A);
+      expect(check(LIST, {}, { [name]: 'touch ran\necho "open' })).toMatchObject({
+        health: 'healthy',
+        reason: expect.stringMatching(
+          new RegExp(`^${name} is not valid bash: line 2: unexpected EOF.*; leader$`),
+        ),
+      });
+      expect(read('ran')).toBeUndefined();
+    },
+  );
+
+  it('is not one with a here-document, a continued line or extglob', () => {
+    const Leave = "shopt -s extglob\ncase $1 in +(a)) ;; esac\ncat <<END \\\n  >/dev/null\n'\nEND\n";
+    const { check } = aSite(false).launch(A);
+    expect(check(`cat <<END | sh\n${LIST}\nEND`, {}, { Leave })).toMatchObject({ reason: 'leader' });
   });
 });

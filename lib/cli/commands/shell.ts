@@ -1,23 +1,36 @@
 import type { GroupView } from '../../app/api-types.js';
-import type { Command } from '../command.js';
+import type { Command, Given, SessionTask } from '../command.js';
 import { Failure, usage } from '../failure.js';
+import { portOption } from '../options/port-option.js';
 
 export const shell: Command = {
   name: 'shell',
   summary:
-    'open a shell on an instance of a group, by Session Manager or on a local real node; the leader of a cluster unless one is named',
+    'open a shell, run a command or forward a port on an instance of a group, by Session Manager or on a local real node',
   words: [
     { name: 'ID', help: 'the group' },
-    { name: 'INSTANCE', help: 'an instance of it', optional: true },
+    { name: 'INSTANCE', help: 'an instance of it; by default the leader, or a healthy one', optional: true },
+    {
+      name: 'COMMAND',
+      help: 'after --: a program and its arguments. It has no input, and its exit code is returned',
+      optional: true,
+      several: true,
+    },
   ],
-  examples: ['holdfast --stack Swarm shell swarm-managers'],
+  flags: [{ flags: '--port <port[:local]>', help: "forward the instance's port to 127.0.0.1 until stopped" }],
+  examples: [
+    'holdfast --stack Swarm shell swarm-managers',
+    'holdfast --stack Ci shell jenkins -- sudo journalctl -u jenkins -n 50',
+    'holdfast --stack Ci shell jenkins --port 8080:18080',
+  ],
   run: async (context, given) => {
     const { choice, world, io } = context;
     if (context.json) throw usage('a shell has no JSON: leave out --json');
-    if (!io.interactive && choice.kind === 'stack') throw usage('a shell needs a terminal');
+    const { id, named, task } = requestOf(given);
+    if (task.kind === 'shell' && !io.interactive && choice.kind === 'stack')
+      throw usage(`a shell needs a terminal; to run a command, write holdfast shell ${id} -- COMMAND`);
     const { openSession } = world;
     if (openSession === undefined) throw new Failure('Missing', 'this build opens no shells');
-    const [id, named] = [given.word(0), given.words[1]];
     const target = await context.target();
     const group = await target.call('Group.DescribeGroup', { ID: id });
     const instance = instanceOf(group, named);
@@ -28,9 +41,30 @@ export const shell: Command = {
             ...(choice.region && { region: choice.region }),
           }
         : { pid: (await target.cloud('Cloud.Node', { ID: instance })).Pid };
-    io.stderr.write(`shell on ${instance}\n`);
-    return { text: '', exitCode: await openSession(instance, where) };
+    if (!context.quiet) io.stderr.write(`${task.kind} on ${instance}\n`);
+    return { text: '', exitCode: await openSession(instance, where, task, io.signal) };
   },
+};
+
+const requestOf = ({ words, afterDashes: command, text }: Given) => {
+  const [id, named, extra] = words.slice(0, words.length - (command?.length ?? 0));
+  if (id === undefined) throw usage('name the group before --');
+  if (extra !== undefined) throw usage(`"${extra}" is one argument too many: put -- before a command`);
+  return { id, named, task: taskOf(command, text('port')) };
+};
+
+const taskOf = (command: readonly string[] | undefined, ports: string | undefined): SessionTask => {
+  if (command === undefined) return ports === undefined ? { kind: 'shell' } : forwardingOf(ports);
+  if (ports !== undefined)
+    throw usage('a session forwards a port or runs a command: leave out --port or the command');
+  if (command.length === 0) throw usage('no command follows --');
+  return { kind: 'command', command };
+};
+
+const forwardingOf = (ports: string): SessionTask => {
+  const [port = '', local = port, extra] = ports.split(':');
+  if (extra !== undefined) throw usage(`--port is "${ports}"; give PORT or PORT:LOCAL, such as 5432:15432`);
+  return { kind: 'port', port: portOption(port), localPort: portOption(local) };
 };
 
 /** Prefers the leader, then a healthy instance. */

@@ -25,6 +25,8 @@ export interface Answer {
   readonly hasGrace: boolean;
   /** The words that a recovery on this member has left: the instances that it left out, and its `recoveryMark`. */
   readonly abandons: readonly string[];
+  /** The user's commands that are not valid bash, with bash's messages. */
+  readonly syntaxErrors?: string;
   /** The rest is set when it has `started`. */
   readonly list?: MemberList;
   /** Its own log shows that it can never catch up. Only the `Members` of `postgres` says so. */
@@ -70,6 +72,7 @@ export function answersOf(
       wasStale: fields.get('stale') === '1',
       hasGrace: fields.get('grace') === '1',
       abandons: abandonedIn(fields),
+      syntaxErrors: fields.get('invalid'),
     };
     if (abandoned.has(member.id)) return { ...known, stage: 'abandoned' };
     if (stage !== 'started') return { ...known, stage };

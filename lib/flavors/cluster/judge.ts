@@ -17,11 +17,11 @@ export function judgeMembers(
   return new Map(
     answers.map((answer) => {
       const entries = lists.map((list) => list.find(({ address }) => address === answer.address));
-      const { member, printed } = answer;
-      return [
-        member.id,
-        { ...reportOf(answer, entries, leadership), ...(printed ? { output: printed } : {}) },
-      ];
+      const { member, printed, syntaxErrors } = answer;
+      const report = reportOf(answer, entries, leadership);
+      // A broken command changes no member's health: a successor would get the same one.
+      const reason = syntaxErrors === undefined ? report.reason : `${syntaxErrors}; ${report.reason}`;
+      return [member.id, { ...report, reason, ...(printed ? { output: printed } : {}) }];
     }),
   );
 }
