@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import type { OpenSession, SessionTask } from '../../lib/cli/command.js';
 import { Failure } from '../../lib/cli/failure.js';
-import { readSession, sessionScript } from '../../lib/cli/session-command.js';
 import { forwardNodePort, NODE_ENTRY } from '../../lib/local/real/node-port.js';
+import { readSession, sessionScript } from './session-command.js';
 
 const NO_AWS_CLI = 'the AWS CLI is not installed: a shell needs it, and its Session Manager plugin';
 

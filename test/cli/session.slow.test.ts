@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
+import { readSession, sessionScript } from '../../bin/commands/session-command.js';
 import type { SessionTask } from '../../lib/cli/command.js';
-import { readSession, sessionScript } from '../../lib/cli/session-command.js';
 import { ROOT } from '../architecture/source-files.js';
 import { testFolder } from '../support/test-folder.js';
 

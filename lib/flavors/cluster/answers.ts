@@ -72,7 +72,7 @@ export function answersOf(
       wasStale: fields.get('stale') === '1',
       hasGrace: fields.get('grace') === '1',
       abandons: abandonedIn(fields),
-      syntaxErrors: fields.get('invalid'),
+      syntaxErrors: fields.get('invalid') || undefined,
     };
     if (abandoned.has(member.id)) return { ...known, stage: 'abandoned' };
     if (stage !== 'started') return { ...known, stage };

@@ -1,7 +1,7 @@
 # needs: ../node/node.sh ../node/data-folder.sh load-member.sh patroni-certificates.sh state.sh
 # Prints the member's stage and, once it has started, the result of the user's Members:
 #   stage <booting|held|waiting|starting|restoring|failed|started> [detail]
-#   invalid <the commands that are not valid bash, with bash's messages; absent for none>
+#   invalid <the commands that are not valid bash, with bash's messages>
 #   grace <1 while the member makes up for its wait, else 0>
 #   abandoned <instances that a recovery on this member has left out>
 #   exit <code>
@@ -13,17 +13,14 @@
 one_line() { tr '\000-\037\177' ' '; }
 
 # check_syntax NAME: prints bash's first error for the script on standard input. A script may turn extglob on before it uses it.
-check_syntax() {
-  local said
-  said=$(bash -O extglob -n 2>&1) || { said=$(grep -m 1 -v ': warning: ' <<<"$said") && printf '%s is not valid bash: %.150s; ' "$1" "${said#bash: }"; }
-}
+check_syntax() { local said; said=$(bash -O extglob -n 2>&1) || printf '%s is not valid bash: %.150s; ' "$1" "$(sed '/: warning: /d; s/^bash: //; q' <<<"$said")"; }
 
 # invalid_commands: checks Members, the commands in its last comments, and a bash Init that has not succeeded.
 invalid_commands() {
   local name text init=/var/lib/holdfast/cluster-init
-  if [ "$word" != started ] && head -n 1 "$init" 2>/dev/null | grep -q '[/ ]bash\b'; then check_syntax Init <"$init"; fi
-  base64 -d <<<"$Members" | sed -z 's/\n\n#holdfast-check .*//' | check_syntax Members
-  base64 -d <<<"$Members" | grep -a '^#holdfast-check ' | while read -r _ name text; do tr '\036' '\n' <<<"$text" | check_syntax "$name"; done
+  [ "$word" = started ] || ! grep -qsz '^#![ -~]*bash\b' "$init" || check_syntax Init <"$init"
+  base64 -d <<<"$Members" | sed '/^#holdfast-check /,$d' | check_syntax Members
+  base64 -d <<<"$Members" | sed -n 's/^#holdfast-check //p' | while read -r name text || [ "$name" ]; do tr '\036' '\n' <<<"$text" | check_syntax "$name"; done
 }
 
 word=booting detail=$(lack)
@@ -54,10 +51,10 @@ if [[ $word == failed && $detail == 'cannot restore'* ]] && grep -aqs 'No space 
   detail="${detail%%: *}: it ran out of space on $mount: raise the VolumeSize of that disk"
 fi
 printf 'stage %s %s\ngrace %s\n' "$word" "$detail" "$(($(date +%s) < GraceUntil))"
-invalid=$(invalid_commands | one_line) count=2
-[ -z "$invalid" ] || { echo "invalid ${invalid%; }" && count=3; }
+invalid=$(invalid_commands | one_line)
+echo "invalid ${invalid%; }"
 if [ "$word" != started ]; then
-  echo "end $count"
+  echo 'end 3'
   exit
 fi
 
@@ -69,4 +66,4 @@ timeout -k 1 "$Timeout" bash -c "$(base64 -d <<<"$Members")" </dev/null >"$work/
 printf 'abandoned %s\nexit %s\n' "$Abandoned" "$?"
 printf 'error %s\noutput %s\n' "$(tail -c 300 "$work/error" | one_line)" "$(head -c 16000 "$work/out" | one_line)"
 case $Release in stale | chosen) echo 'stale 1' ;; *) echo 'stale 0' ;; esac
-echo "end $((count + 5))"
+echo 'end 8'

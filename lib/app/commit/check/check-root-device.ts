@@ -1,9 +1,9 @@
-import { isTransient, RefusedError } from '../../../core/base/errors.js';
 import { isJsonObject, type Json } from '../../../core/base/json.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { ROOT_DEVICE_NAMES } from '../../../core/spec/launch-defaults.js';
 import type { Runtime } from '../../runtime.js';
 import type { Findings } from '../findings.js';
+import { ifAnswered } from '../unoffered-zones.js';
 
 /** Warns of a mapping that names another image's root device. An image that cannot be read now causes no warning. */
 export const checkRootDevice = async (
@@ -18,10 +18,7 @@ export const checkRootDevice = async (
       return ROOT_DEVICE_NAMES.includes(device) && field(it, 'NoDevice') === null ? { device, index } : [];
     });
   if (mapped.length === 0) return {};
-  const roots = await runtime.pins.rootDevices(properties, pins).catch((error: unknown) => {
-    if (isTransient(error) || error instanceof RefusedError) return {};
-    throw error;
-  });
+  const roots = pins.rootDevices ?? (await ifAnswered(runtime.pins.rootDevices(properties, pins))) ?? {};
   const warnings = Object.entries<string>(roots).flatMap(([image, root]) =>
     mapped
       .filter(({ device }) => device !== root && ROOT_DEVICE_NAMES.includes(root))
