@@ -28,7 +28,7 @@ const LONG = [
   'test/infra/cluster/swarm-cluster.slow.test.ts',
   'test/scenario/{cluster-of-one,cluster-shards,outage-worst-cases,rebalance,rollback-launches}.slow.test.ts',
   'test/scenario/{bad-document-cost,crashes,encryption,join,kept-*,interleavings*}.slow.test.ts',
-  'test/simulation/**/{pairs,reach,regressions,rollbacks}.slow.test.ts',
+  'test/simulation/**/{every-edit,pairs,reach,regressions,rollbacks}.slow.test.ts',
 ];
 
 /** CI runs these on the Node of Lambda. The check for unused permissions needs all scenarios in one run. */

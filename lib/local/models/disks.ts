@@ -25,9 +25,19 @@ export const bootDisks = (userData: string | undefined): readonly BootDisk[] => 
     });
 };
 
+/** The disk that serves a path. A later mount hides what an earlier one has there. */
+export const diskUnder = (disks: readonly BootDisk[], path: string): BootDisk | undefined =>
+  disks.findLast(({ mount }) => `${path}/`.startsWith(`${mount}/`));
+
 /** The kept volume that contains a folder, or `undefined` if it is on the machine's own disk. */
 export const volumeUnder = (disks: readonly BootDisk[] = [], folder: string): string | undefined =>
-  disks.find(({ mount }) => `${folder}/`.startsWith(`${mount}/`))?.volume;
+  diskUnder(disks, folder)?.volume;
+
+/** The folder in which a boot script's cluster keeps a member's data. */
+export const dataFolderOf = (userData: string | undefined): string | undefined =>
+  softwareOf(userData)
+    .map(({ flavor, settings }) => (flavor === 'mysql' ? '/var/lib/mysql' : settings.DataDir))
+    .find(Boolean);
 
 /**
  * Models how boot scripts handle their disks. A machine shuts down if a disk is blank and may not be formatted. It also

@@ -19,7 +19,7 @@ import {
   grownDisk,
   stopsServer,
 } from './disk-faults.js';
-import { bootDisks } from './disks.js';
+import { type BootDisk, bootDisks, dataFolderOf } from './disks.js';
 import { etcdModel } from './etcd.js';
 import { galeraModel } from './galera.js';
 import { kubernetesModel } from './kubernetes.js';
@@ -75,6 +75,10 @@ export interface Models extends Nodes, MachineFaults {
   endBoot(id: string): void;
   /** The log of the machine's boot script. */
   bootOf(id: string): 'running' | 'ended' | 'done';
+  /** The mounts and the data folder that the machine's boot script has set up; `undefined` while it waits for a volume. */
+  storageOf(
+    id: string,
+  ): { readonly disks: readonly BootDisk[]; readonly dataFolder: string | undefined } | undefined;
   /** The true state of every cluster that machines have formed. */
   clusters(): readonly ClusterTruth[];
   readonly replication: Replication;
@@ -495,6 +499,11 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
     },
     cutOffNow: () =>
       [...machines.values()].filter(({ cutOffAt }) => cutOffAt !== undefined).map(({ id }) => id),
+    storageOf: (id) => {
+      const { userData } = ec2.instance(id) ?? {};
+      const isMounted = machines.has(id) && !machines.get(id)?.isDelayed;
+      return isMounted ? { disks: bootDisks(userData), dataFolder: dataFolderOf(userData) } : undefined;
+    },
     replication: anyCluster.replication,
     clusters: () => softwares.flatMap((software) => software.truth()),
   };
