@@ -15,6 +15,8 @@ export type CheckName =
   | 'network'
   | 'image'
   | 'node-role'
+  | 'secret-role'
+  | 'secrets'
   | 'volume-key';
 
 export interface Verdict {

@@ -6,7 +6,12 @@ import { DescribeKeyCommand, GetKeyPolicyCommand } from '@aws-sdk/client-kms';
 import { GetAccountSettingsCommand, GetFunctionConfigurationCommand } from '@aws-sdk/client-lambda';
 import { GetServiceQuotaCommand } from '@aws-sdk/client-service-quotas';
 import { ListSubscriptionsByTopicCommand } from '@aws-sdk/client-sns';
-import { GetParameterCommand, GetServiceSettingCommand, ListDocumentsCommand } from '@aws-sdk/client-ssm';
+import {
+  DescribeParametersCommand,
+  GetParameterCommand,
+  GetServiceSettingCommand,
+  ListDocumentsCommand,
+} from '@aws-sdk/client-ssm';
 import { Stack } from 'aws-cdk-lib';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { mockClient } from 'aws-sdk-client-mock';
@@ -102,6 +107,7 @@ beforeEach(() => {
   ssm.on(GetParameterCommand).resolves({ Parameter: { Value: '28' } });
   ssm.on(GetServiceSettingCommand).resolves({ ServiceSetting: { Status: 'Default' } });
   ssm.on(ListDocumentsCommand).resolves({ DocumentIdentifiers: [] });
+  ssm.on(DescribeParametersCommand).resolves({});
   quotas.on(GetServiceQuotaCommand, { ServiceCode: 'ssm' }).resolves({ Quota: { Value: 500 } });
   quota(100);
   subscriptions('PendingConfirmation', 'arn:topic:1');
@@ -181,7 +187,7 @@ const lines = async (check: CheckName, input: Partial<DoctorInput> = { stack }) 
 
 it('passes every check in a correctly configured account', async () => {
   const found = await findings({ stack });
-  expect(new Set(found.map(({ check }) => check)).size).toBe(10);
+  expect(new Set(found.map(({ check }) => check)).size).toBe(12);
   expect(found.filter(({ status }) => status !== 'ok')).toEqual([]);
 });
 

@@ -1,0 +1,146 @@
+import { GetInstanceProfileCommand } from '@aws-sdk/client-iam';
+import { GetKeyPolicyCommand } from '@aws-sdk/client-kms';
+import { flavorsIn } from '../../config/plugin-instance.js';
+import type { GroupSpec } from '../../core/spec/group-spec.js';
+import { flavorRegistry } from '../../flavors/index.js';
+import { type FlavorSecrets, secretsOf } from '../../flavors/secrets.js';
+import { type Account, deniedActions } from './account.js';
+import { allows, VIA_SERVICE_SUFFIX } from './check-access.js';
+import { storedSecrets } from './check-secrets.js';
+import { type Finding, failed, notChecked, ok, type Verdict } from './finding.js';
+import { checkNamed, needsOf } from './group-needs.js';
+import type { Plane } from './read-stack.js';
+
+/** The secrets that a role decrypts, and those among them that it also encrypts. */
+interface SecretUse {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+}
+
+/**
+ * The role of each cluster's nodes may use the control plane's key for their secrets.
+ * @param committed the stack's groups. A document without `Encryption` keeps the step of its group, and a new cluster is encrypted.
+ */
+export const checkSecretRoles = (
+  account: Account,
+  groups: readonly GroupSpec[],
+  committed: readonly GroupSpec[],
+  plane: Plane,
+  stack: string,
+): Promise<readonly Finding[]> =>
+  checkNamed<SecretUse>(
+    'secret-role',
+    groups,
+    async (spec) => {
+      const stored = committed.find(({ id }) => id === spec.id);
+      const secrets = secretsOfGroup(
+        spec,
+        stack,
+        spec.encryption ?? (stored ? (stored.encryption ?? 'none') : 'required'),
+      );
+      if (secrets === undefined) return [];
+      const { own, others, folder } = secrets;
+      const existing = folder === undefined ? [] : await storedSecrets(account, stack);
+      const inFolder = existing.map(({ name }) => name).filter((name) => name.startsWith(`${folder}/`));
+      const reads = [...new Set([...own, ...inFolder, ...others])];
+      if (reads.length === 0) return [];
+      const { profile, template } = await needsOf(account, spec);
+      // A launch template without a profile fails the check of node roles.
+      const named = profile ?? (template === undefined ? await plane.nodeProfile() : undefined);
+      return named === undefined ? [] : [{ name: named.replace(/^.*\//, ''), use: { reads, writes: own } }];
+    },
+    (profile, use) => judgeRole(account, profile, use, plane),
+  );
+
+function secretsOfGroup(
+  { id: group, allocation, flavor: { plugin, properties } }: GroupSpec,
+  stack: string,
+  encryption: NonNullable<GroupSpec['encryption']>,
+): FlavorSecrets | undefined {
+  const flavors = flavorRegistry();
+  const context = { stack, group, allocation };
+  for (const { value } of flavorsIn({ path: [], value: { Plugin: plugin, Properties: properties } })) {
+    const { Plugin, Properties = {} } = Object(value);
+    const flavor = flavors.find(String(Plugin));
+    const path = flavor?.cluster?.(Properties, context)?.path;
+    if (flavor === undefined || path === undefined) continue;
+    const usedPath = flavor.usesCluster?.(Properties, context);
+    const secrets = secretsOf(flavor.name, { stack, group, path, usedPath, encryption });
+    if (secrets !== undefined) return secrets;
+  }
+  return undefined;
+}
+
+async function judgeRole(
+  account: Account,
+  InstanceProfileName: string,
+  use: SecretUse,
+  plane: Plane,
+): Promise<Verdict> {
+  const { InstanceProfile } = await account.iam.send(new GetInstanceProfileCommand({ InstanceProfileName }));
+  const { Arn: role, RoleName } = InstanceProfile?.Roles?.[0] ?? {};
+  if (role === undefined) return failed('the instance profile has no role; add one');
+  const [, partition, , , owner] = role.split(':');
+  const arnOf = (service: string, resource: string) =>
+    `arn:${partition}:${service}:${account.region}:${owner}:${resource}`;
+  const key = await plane.secretsKey();
+  const policy = key === undefined ? undefined : await policyOf(account, key);
+  const viaService = `ssm.${account.region}.${VIA_SERVICE_SUFFIX}`;
+  const lacking = new Map<string, readonly string[]>();
+  for (const name of use.reads) {
+    const needed = ['kms:Decrypt', ...(use.writes.includes(name) ? ['kms:Encrypt'] : [])];
+    const actions = needed.filter((it) => policy === undefined || !allows(policy, role, it));
+    if (actions.length === 0) continue;
+    // The policies of a role count only where the key's policy admits the role's account.
+    if (
+      policy !== undefined &&
+      !actions.every((it) => allows(policy, `arn:${partition}:iam::${owner}:root`, it))
+    )
+      return allows(policy, '*', 'kms:Decrypt')
+        ? notChecked(
+            `the policy of key ${key} admits every principal, under conditions that are not evaluated here`,
+          )
+        : failed(
+            `the policy of key ${key} admits neither the account nor role ${RoleName}; allow one of them ${actions.join(', ')}`,
+          );
+    const context = {
+      'kms:ViaService': viaService,
+      'kms:EncryptionContext:PARAMETER_ARN': arnOf('ssm', `parameter${name}`),
+    };
+    const denied = await deniedActions(
+      account,
+      role,
+      actions,
+      key ?? arnOf('kms', `key/${FUTURE_KEY}`),
+      context,
+    );
+    if (denied.length > 0) lacking.set(name, denied);
+  }
+  if (lacking.size === 0) return ok(`role ${RoleName} may use the key of its cluster's secrets`);
+  const lacks = [...new Set([...lacking.values()].flat())];
+  const statement = {
+    Effect: 'Allow',
+    Action: lacks.includes('kms:Encrypt') ? [...lacks, 'kms:GenerateDataKey'] : lacks,
+    Resource: '*',
+    Condition: {
+      StringEquals: { 'kms:ViaService': viaService },
+      StringLike: {
+        'kms:EncryptionContext:PARAMETER_ARN': [...lacking.keys()].map((it) =>
+          arnOf('ssm', `parameter${it}`),
+        ),
+      },
+    },
+  };
+  return failed(
+    `role ${RoleName} lacks ${lacks.join(', ')} for its cluster's secrets. Deploy its NodeRole with this release, or allow this in the role and its permissions boundary: ${JSON.stringify(statement)}`,
+  );
+}
+
+/** Stands for the key of a control plane that has yet to be upgraded, so that its roles can be checked first. */
+const FUTURE_KEY = '00000000-0000-0000-0000-000000000000';
+
+const policyOf = ({ kms, once }: Account, KeyId: string): Promise<string> =>
+  once(`policy of ${KeyId}`, async () => {
+    const { Policy = '{}' } = await kms.send(new GetKeyPolicyCommand({ KeyId, PolicyName: 'default' }));
+    return Policy;
+  });

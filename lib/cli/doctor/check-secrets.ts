@@ -1,0 +1,96 @@
+import { DescribeKeyCommand } from '@aws-sdk/client-kms';
+import { paginateDescribeParameters, paginateGetParameterHistory } from '@aws-sdk/client-ssm';
+import { mapInFlight } from '../../core/base/in-flight.js';
+import { isClusterSecret, secretPaths } from '../../flavors/secrets.js';
+import { type Account, allOf } from './account.js';
+import { checked, type Finding, failed, ok, warning } from './finding.js';
+import type { Plane } from './read-stack.js';
+
+/** The finding on a control plane's secrets. `examples/encrypt-again.sh` reads its two further keys from `--json`. */
+interface SecretsFinding extends Finding {
+  /** The ARN of the control plane's key, if it is enabled. */
+  readonly key?: string;
+  /** The secrets that have a version under the AWS managed key. */
+  readonly open?: readonly string[];
+}
+
+interface StoredSecret {
+  readonly name: string;
+  /** The key of its newest version. */
+  readonly key: string | undefined;
+  readonly version: number | undefined;
+}
+
+/** Parameter Store allows few of these calls a second. */
+const AT_ONCE = 2;
+
+/** The secrets of a control plane's clusters, without their values. */
+export const storedSecrets = (
+  { ssm: client, once }: Account,
+  stack: string,
+): Promise<readonly StoredSecret[]> =>
+  once('secrets', async () => {
+    const found: StoredSecret[] = [];
+    for (const path of secretPaths(stack)) {
+      const ParameterFilters = [{ Key: 'Path', Option: 'Recursive', Values: [path] }];
+      const pages = paginateDescribeParameters({ client, pageSize: 50 }, { ParameterFilters });
+      for (const { Name: name = '', Type, KeyId: key, Version: version } of await allOf(
+        pages,
+        (it) => it.Parameters,
+      ))
+        if (Type === 'SecureString' && isClusterSecret(stack, name)) found.push({ name, key, version });
+    }
+    return found;
+  });
+
+/** The control plane's key is enabled, and no version of a secret is under the AWS managed key. */
+export async function checkSecrets(
+  account: Account,
+  plane: Plane,
+  stackTag: string,
+): Promise<SecretsFinding> {
+  let details: Pick<SecretsFinding, 'key' | 'open'> = {};
+  const finding = await checked('secrets', 'secrets of clusters', async () => {
+    const key = await plane.secretsKey();
+    const state =
+      key && (await account.kms.send(new DescribeKeyCommand({ KeyId: key }))).KeyMetadata?.KeyState;
+    if (key !== undefined && state !== 'Enabled')
+      return failed(
+        `their key ${key} is ${state}, so no node can join a cluster; cancel its deletion, and enable it`,
+      );
+    const secrets = await storedSecrets(account, stackTag);
+    const areOpen = await mapInFlight(AT_ONCE, secrets, (it) => hasOpenVersion(account, it));
+    const open = secrets.filter((_, index) => areOpen[index]).map(({ name }) => name);
+    details = { key, open };
+    if (open.length === 0) return ok(`${secrets.length} stored, and none under the AWS managed key`);
+    const problem = `any role that may read parameters can read ${open.join(', ')}, because the key aws/ssm encrypts a version of each`;
+    const step = `bash node_modules/holdfast/examples/encrypt-again.sh ${plane.name} --region ${account.region}`;
+    // A failure would stop the pipeline that deploys the key.
+    return key === undefined
+      ? warning(`${problem}. Deploy this release, and then run: ${step}`)
+      : failed(
+          `${problem}. Let your clients' roles decrypt them, restart older managers of Kubernetes, and run: ${step}`,
+        );
+  });
+  return { ...finding, ...details };
+}
+
+/** An overwrite leaves the earlier versions readable as `NAME:1` (Systems Manager User Guide, "Working with parameter versions"). */
+async function hasOpenVersion(
+  { ssm: client }: Account,
+  { name, key, version }: StoredSecret,
+): Promise<boolean> {
+  if (isAwsKey(key) || version === 1) return isAwsKey(key);
+  try {
+    const pages = paginateGetParameterHistory({ client, pageSize: 50 }, { Name: name });
+    return (await allOf(pages, (it) => it.Parameters)).some(
+      (it) => it.Type === 'SecureString' && isAwsKey(it.KeyId),
+    );
+  } catch (error) {
+    // Its cluster has just been destroyed.
+    if (error instanceof Error && error.name === 'ParameterNotFound') return false;
+    throw error;
+  }
+}
+
+const isAwsKey = (key: string | undefined): boolean => key === undefined || key.endsWith('alias/aws/ssm');

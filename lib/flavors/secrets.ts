@@ -1,0 +1,69 @@
+import type { Encryption } from '../core/spec/encryption.js';
+
+/** The secrets that a group's nodes use, by their names in Parameter Store. */
+export interface FlavorSecrets {
+  /** The nodes read these, and write them too. */
+  readonly own: readonly string[];
+  /** The nodes only read these. */
+  readonly others: readonly string[];
+  /** The nodes also read whichever secrets exist in this folder. */
+  readonly folder?: string;
+}
+
+/** A group's place in Parameter Store. */
+export interface SecretsPlace {
+  readonly stack: string;
+  readonly group: string;
+  /** The path of its cluster. */
+  readonly path: string;
+  /** The path of the cluster that it uses, as PostgreSQL uses etcd. */
+  readonly usedPath: string | undefined;
+  readonly encryption: Encryption;
+}
+
+/** The secrets of a built-in flavor, by its canonical name; `undefined` if it has no cluster. */
+export function secretsOf(flavor: string, place: SecretsPlace): FlavorSecrets | undefined {
+  const { stack, group, path, usedPath, encryption } = place;
+  const keys = encryption === 'none' ? [] : [`${path}/ids/ca.key`, `${path}/ids/client.key`];
+  switch (flavor) {
+    case 'swarm/manager':
+    case 'kubernetes/manager':
+      return { own: [`${path}/manager-token`, `${path}/worker-token`], others: [] };
+    case 'swarm/worker':
+    case 'kubernetes/worker':
+      return { own: [], others: [`${path}/worker-token`] };
+    case 'etcd':
+    case 'mysql':
+      return { own: keys, others: [] };
+    case 'zookeeper':
+      return { own: [`${path}/manager-token`, ...keys], others: [] };
+    case 'postgres': {
+      const folder = `/postgres/${stack}/${group}`;
+      return {
+        own: [`${folder}/password`, `${folder}/ca.pem`],
+        others: [`${usedPath}/ids/client.key`],
+        folder,
+      };
+    }
+    case 'cluster':
+      return { own: [], others: [], folder: path };
+    default:
+      return undefined;
+  }
+}
+
+/** The paths below which the clusters of a control plane keep secrets. */
+export const secretPaths = (stack: string): readonly string[] => [`/holdfast/${stack}`, `/postgres/${stack}`];
+
+/**
+ * Whether a SecureString is a secret of one of this control plane's clusters. A manager's address is none, and neither is a secret of
+ * the control plane `Shop/Blue`, which lies below the paths of `Shop`.
+ */
+export function isClusterSecret(stack: string, name: string): boolean {
+  const [clusters, databases] = secretPaths(stack).map((path) =>
+    name.startsWith(`${path}/`) ? name.slice(path.length + 1).split('/') : [],
+  );
+  const [, first = '', ...rest] = clusters ?? [];
+  if (first === 'ids') return rest.length > 0;
+  return (['manager-token', 'worker-token'].includes(first) && rest.length === 0) || databases?.length === 2;
+}
