@@ -24,6 +24,7 @@ interface Made {
   readonly name: string;
   readonly kind: 'look' | 'act';
   readonly ref: string;
+  readonly arn: string;
 }
 
 /**
@@ -54,7 +55,7 @@ export class Documents extends Construct {
       const before = documents.at(-AT_ONCE);
       if (before && documents.length >= AT_ONCE) document.addResourceDependency(before);
       documents.push(document);
-      return { name, kind, ref: document.ref };
+      return { name, kind, ref: document.ref, arn: arnOf(document) };
     });
   }
 
@@ -69,9 +70,11 @@ export class Documents extends Construct {
       ...(newer.length === 0 ? {} : { [DOCUMENT_PREFIX]: this.#prefix }),
     };
     return {
-      names: [
-        ...older.map(({ ref }) => ref),
-        ...(kind === 'all' && newer.length > 0 ? [`${this.#prefix}*`] : newer.map(({ ref }) => ref)),
+      arns: [
+        ...older.map(({ arn }) => arn),
+        ...(kind === 'all' && newer.length > 0
+          ? [`arn:${Aws.PARTITION}:ssm:${Aws.REGION}:${Aws.ACCOUNT_ID}:document/${this.#prefix}*`]
+          : newer.map(({ arn }) => arn)),
       ],
       environment: { [ENVIRONMENT.documents]: Stack.of(this).toJsonString(names) },
       shortEnvironment: { [ENVIRONMENT.documents]: shortForm(names) },
@@ -87,6 +90,10 @@ const prefixOf = (documents: Documents): string => {
   const id = Fn.select(0, Fn.split('-', Fn.select(2, Fn.split('/', Aws.STACK_ID))));
   return `holdfast-${id}-${pathHash(documents)}-`;
 };
+
+/** Four roles list these ARNs, and a substitution takes a third of a join's bytes in the template. */
+const arnOf = ({ logicalId }: CfnDocument): string =>
+  Fn.sub(`arn:\${AWS::Partition}:ssm:\${AWS::Region}:\${AWS::AccountId}:document/\${${logicalId}}`);
 
 const hashOf = (text: string, digits: number): string =>
   createHash('sha256').update(text).digest('hex').slice(0, digits);
@@ -158,8 +165,8 @@ function refuseName(stackName: string): void {
 export type DocumentKind = 'look' | 'all';
 
 export interface SendableDocuments {
-  /** The names in Systems Manager. One of them may be a wildcard pattern. */
-  readonly names: readonly string[];
+  /** One of them may be a wildcard pattern. */
+  readonly arns: readonly string[];
   /** The variables from which a function reads the names. */
   readonly environment: Readonly<Record<string, string>>;
   /** The same in fewer bytes. */

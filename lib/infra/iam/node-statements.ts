@@ -1,4 +1,3 @@
-import { Aws } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { DocumentKind } from '../documents.js';
 import type { Foundation } from '../foundation.js';
@@ -9,21 +8,18 @@ import { INSTANCES, ours } from './instance-statements.js';
 /** The parameters that cluster nodes share: the control plane reads names, never the values of secrets. */
 const clusterParameters = (stackTag: string): string => parameterArn(`/holdfast/${stackTag}/*`);
 
-const documentArn = (name: string): string =>
-  `arn:${Aws.PARTITION}:ssm:${Aws.REGION}:${Aws.ACCOUNT_ID}:document/${name}`;
-
 /** Allows a function to run Holdfast's documents on members, read the results, and list a cluster's parameters. */
 export const commandNodes = (
   { stackTag, documents }: Pick<Foundation, 'stackTag' | 'documents'>,
   kind: DocumentKind,
 ): PolicyStatement[] => {
-  const { names } = documents.of(kind);
-  if (names.length === 0) return [];
+  const { arns } = documents.of(kind);
+  if (arns.length === 0) return [];
   return [
     new PolicyStatement({
       sid: 'CommandDocuments',
       actions: ['ssm:SendCommand'],
-      resources: names.map(documentArn),
+      resources: [...arns],
     }),
     new PolicyStatement({
       sid: 'CommandMembers',
@@ -58,10 +54,7 @@ export const commandWildcards = ({
   documents,
 }: Pick<Foundation, 'stackTag' | 'documents'>): readonly Wildcard[] => [
   {
-    resources: documents
-      .of('all')
-      .names.filter((it) => it.endsWith('*'))
-      .map(documentArn),
+    resources: documents.of('all').arns.filter((it) => it.endsWith('*')),
     reason: 'all documents of this control plane, whose names begin with its unique ID',
   },
   {
