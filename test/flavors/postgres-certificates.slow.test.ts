@@ -39,7 +39,7 @@ function aMember() {
     const script = look.script.replace(/\/(?:etc|run|usr\/local|var\/lib)\//g, `${root}$&`);
     const input = `curl() { return 7; }\n${script}`;
     const { stdout, stderr } = spawnSync('bash', ['-s'], { input, cwd: root, encoding: 'utf8' });
-    expect(stdout).toMatch(/^stage .*end 2\n$/s);
+    expect(stdout).toMatch(/^stage .*end 3\n$/s);
     const byInstance = new Map([[instanceId('i-1'), { exitCode: 0, stdout, stderr }]]);
     return Object.fromEntries(
       endingCertificates({ kind: 'output', byInstance }).map((it) => [it.name, it.endsAt]),
