@@ -5,6 +5,7 @@ const FAULT_KINDS: Readonly<Record<FaultAction['kind'], true>> = {
   kill: true,
   terminate: true,
   stop: true,
+  start: true,
   'cut-off': true,
   reconnect: true,
   'fill-zone': true,
@@ -30,6 +31,9 @@ export const actOnCloud = async (target: Target, action: FaultAction): Promise<s
     case 'stop':
       await target.cloud('Cloud.Stop', { ID: action.instance });
       return `stopped ${action.instance}`;
+    case 'start':
+      await target.cloud('Cloud.Start', { ID: action.instance });
+      return `started ${action.instance}`;
     case 'cut-off':
       await target.cloud('Cloud.CutOff', { ID: action.instance });
       return `cut ${action.instance} off the network`;
@@ -50,9 +54,12 @@ export const actOnCloud = async (target: Target, action: FaultAction): Promise<s
     case 'remove-fault':
       await target.cloud('Cloud.RemoveFault', { ID: action.id });
       return 'removed the fault';
-    case 'clear-faults':
+    case 'clear-faults': {
       await target.cloud('Cloud.ClearFaults', {});
+      const { Instances } = await target.cloud('Cloud.List', {});
+      for (const { ID, CutOff } of Instances) if (CutOff) await target.cloud('Cloud.Reconnect', { ID });
       return 'removed every fault';
+    }
     case 'clock':
       await target.cloud('Cloud.SetSpeed', { Speed: action.speed });
       return action.speed === 0 ? 'stopped the clock' : `the clock runs at ${action.speed} × real time`;

@@ -58,10 +58,10 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
     response.end(`${message}\n`);
   };
 
-  const stream = (response: ServerResponse, group: string | undefined) => {
+  const stream = (response: ServerResponse, groups: readonly string[]) => {
     const page = streamTo(response);
     page.send([hello]);
-    page.onClose(watch.listen(group, page));
+    page.onClose(watch.listen(groups, page));
   };
 
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -113,7 +113,7 @@ export const consoleSite = (options: ConsoleOptions): ConsoleSite => {
     if (request.method !== 'GET') return refuse(response, 405, 'GET the page');
     if (url.pathname !== STREAM_PATH) return file(response, url.pathname);
     if (isForeign(request)) return refuse(response, 403, 'not from another site');
-    stream(response, url.searchParams.get('group') ?? undefined);
+    stream(response, url.searchParams.getAll('group'));
   };
 
   return {

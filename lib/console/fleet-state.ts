@@ -33,11 +33,11 @@ export interface ChangeTracker {
   readonly messages: (state: FleetState) => readonly Message[];
 }
 
-/** Creates the tracker for one listener, which follows the fleet and optionally one group. */
-export const teller = (group?: string): ChangeTracker => {
+/** Creates the tracker for one listener, which follows the fleet and the open groups. */
+export const teller = (...open: readonly string[]): ChangeTracker => {
   const texts = new Map<string, string>();
   let groups: ReadonlyMap<string, string> | undefined;
-  let events: ReadonlySet<string> | undefined;
+  const events = new Map<string, ReadonlySet<string>>();
 
   /** Returns the message unless it equals the last one of this name. */
   const once = (name: string, message: Message): readonly Message[] => {
@@ -64,18 +64,21 @@ export const teller = (group?: string): ChangeTracker => {
     return [{ kind: 'groups', changed, gone, all: before === undefined }];
   };
 
-  const detail = (state: FleetState): readonly Message[] => {
-    const seen = group === undefined ? undefined : state.lookedAt.get(group);
-    if (group === undefined || seen === undefined) return [];
+  const detail = (state: FleetState, group: string): readonly Message[] => {
+    const seen = state.lookedAt.get(group);
+    if (seen === undefined) return [];
     if (seen.absent !== undefined)
-      return once('group', { kind: 'no-group', id: group, message: seen.absent });
+      return once(`group ${group}`, { kind: 'no-group', id: group, message: seen.absent });
     if (seen.detail === undefined) return [];
-    return [...once('group', { kind: 'group', group: seen.detail }), ...timeline(group, seen.events)];
+    return [
+      ...once(`group ${group}`, { kind: 'group', group: seen.detail }),
+      ...timeline(group, seen.events),
+    ];
   };
 
   const timeline = (id: string, all: readonly TimelineEvent[]): readonly Message[] => {
-    const before = events;
-    events = new Set(all.map(({ key }) => key));
+    const before = events.get(id);
+    events.set(id, new Set(all.map(({ key }) => key)));
     if (before === undefined) return [{ kind: 'events', group: id, events: all, reset: true }];
     const news = all.filter(({ key }) => !before.has(key));
     if (news.length === 0) return [];
@@ -91,7 +94,7 @@ export const teller = (group?: string): ChangeTracker => {
         ? []
         : once('attention', { kind: 'attention', items: state.attention })),
       ...list(state),
-      ...detail(state),
+      ...open.flatMap((group) => detail(state, group)),
       ...(state.faults === undefined ? [] : once('faults', { kind: 'faults', faults: state.faults })),
       ...trouble(state),
     ],

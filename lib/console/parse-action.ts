@@ -8,19 +8,20 @@ const instances = z.array(instance).min(1);
 const text = z.string().max(1_000_000);
 const stack = z.string().optional();
 const as = z.enum(ASIDE_AS);
-const confirm = z.boolean().optional();
+const flag = z.boolean().optional();
+const consent = { confirm: flag, basedOn: z.record(group, z.int().min(0)).optional() };
 
 const SCHEMA: z.ZodType<Action> = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('plan'), text, stack }),
-  z.strictObject({ kind: z.literal('commit'), text, stack, confirm, edited: z.boolean().optional() }),
+  z.strictObject({ kind: z.literal('plan'), text, stack, edited: flag }),
+  z.strictObject({ kind: z.literal('commit'), text, stack, ...consent, edited: flag }),
   z.strictObject({ kind: z.literal('spec'), group, revision: z.int().min(1).optional() }),
   z.strictObject({ kind: z.literal('events'), group, before: z.string().min(1) }),
   z.strictObject({
     kind: z.literal('scale'),
     group,
     size: z.int().min(0),
-    pretend: z.boolean().optional(),
-    confirm,
+    pretend: flag,
+    ...consent,
   }),
   z.strictObject({ kind: z.literal('resume'), group }),
   z.strictObject({ kind: z.literal('stop-update'), group }),
@@ -28,11 +29,11 @@ const SCHEMA: z.ZodType<Action> = z.discriminatedUnion('kind', [
     kind: z.literal('rollback'),
     group,
     revision: z.int().min(1).optional(),
-    pretend: z.boolean().optional(),
-    confirm,
+    pretend: flag,
+    ...consent,
   }),
-  z.strictObject({ kind: z.literal('restart'), group, confirm }),
-  z.strictObject({ kind: z.literal('replace'), group, instances, pretend: z.boolean().optional(), confirm }),
+  z.strictObject({ kind: z.literal('restart'), group, pretend: flag, ...consent }),
+  z.strictObject({ kind: z.literal('replace'), group, instances, pretend: flag, ...consent }),
   z.strictObject({ kind: z.literal('set-aside'), group, instance, as, reason: z.string(), for: z.string() }),
   z.strictObject({ kind: z.literal('take-back'), group, instance, as }),
   z.strictObject({
@@ -46,6 +47,7 @@ const SCHEMA: z.ZodType<Action> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('kill'), instance }),
   z.strictObject({ kind: z.literal('terminate'), instance }),
   z.strictObject({ kind: z.literal('stop'), instance }),
+  z.strictObject({ kind: z.literal('start'), instance }),
   z.strictObject({ kind: z.literal('cut-off'), instance }),
   z.strictObject({ kind: z.literal('reconnect'), instance }),
   z.strictObject({ kind: z.literal('fill-zone'), zone: z.string().min(1) }),

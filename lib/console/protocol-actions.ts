@@ -1,46 +1,49 @@
 import type { AsideAs, FaultSwitch, TimelineEvent } from './protocol-views.js';
 
+export interface Consent {
+  /** The `basedOn` of each plan that the user has seen, by its `group`. */
+  readonly basedOn?: Readonly<Record<string, number>>;
+  /** The user has answered the control plane's question. */
+  readonly confirm?: boolean;
+}
+
 export type Action =
   /** Plans a JSON or YAML document, and changes nothing. In every action, `stack` is one of `Hello.stacks`. */
-  | { readonly kind: 'plan'; readonly text: string; readonly stack?: string }
-  | {
+  | { readonly kind: 'plan'; readonly text: string; readonly stack?: string; readonly edited?: boolean }
+  | (Consent & {
       readonly kind: 'commit';
       readonly text: string;
       readonly stack?: string;
-      readonly confirm?: boolean;
       readonly edited?: boolean;
-    }
+    })
   /** The committed spec, to be shown or edited; or that of another revision. */
   | { readonly kind: 'spec'; readonly group: string; readonly revision?: number }
   /** Reads the newest events that precede the given key. */
   | { readonly kind: 'events'; readonly group: string; readonly before: string }
-  | {
+  | (Consent & {
       readonly kind: 'scale';
       readonly group: string;
       readonly size: number;
       readonly pretend?: boolean;
-      readonly confirm?: boolean;
-    }
+    })
   /** Approves the checkpoint, or goes on with a rollout that is paused. */
   | { readonly kind: 'resume'; readonly group: string }
   | { readonly kind: 'stop-update'; readonly group: string }
   /** The default revision is the last that converged. `pretend` returns the plan and changes nothing. */
-  | {
+  | (Consent & {
       readonly kind: 'rollback';
       readonly group: string;
       readonly revision?: number;
       readonly pretend?: boolean;
-      readonly confirm?: boolean;
-    }
-  | { readonly kind: 'restart'; readonly group: string; readonly confirm?: boolean }
+    })
+  | (Consent & { readonly kind: 'restart'; readonly group: string; readonly pretend?: boolean })
   /** Drains and replaces instances, within the budget and the quorum. */
-  | {
+  | (Consent & {
       readonly kind: 'replace';
       readonly group: string;
       readonly instances: readonly string[];
       readonly pretend?: boolean;
-      readonly confirm?: boolean;
-    }
+    })
   /** Protects an instance, puts it in standby or detaches it, `for` a duration such as `4h`. */
   | {
       readonly kind: 'set-aside';
@@ -64,6 +67,7 @@ export type FaultAction =
   /** Bypasses Holdfast, like a user of the EC2 console. */
   | { readonly kind: 'terminate'; readonly instance: string }
   | { readonly kind: 'stop'; readonly instance: string }
+  | { readonly kind: 'start'; readonly instance: string }
   | { readonly kind: 'cut-off'; readonly instance: string }
   | { readonly kind: 'reconnect'; readonly instance: string }
   /** Insufficient capacity in a zone, or dropped EC2 events, until the fault is removed. */
@@ -86,6 +90,8 @@ export type Answer =
         /** The API's name of the error, such as `Refused`. `ConfirmationNeeded`: ask, and repeat with `confirm: true`. */
         readonly code: string;
         readonly message: string;
+        /** A group was changed after the plan in `basedOn` was made. */
+        readonly isStale?: true;
         /** Every mistake of a document, with its place in the text, from 1. */
         readonly issues: readonly {
           readonly path: string;
@@ -110,6 +116,8 @@ export interface PlanView {
   /** InfraKit's plan string, followed by Holdfast's additional lines. */
   readonly plan: string;
   readonly changed: boolean;
+  /** The revision that a pretended plan was made for. */
+  readonly basedOn?: number;
   /** The instances that it terminates at once, if that exceeds the budget. Such a plan needs `confirm`. */
   readonly destroys: number;
   readonly warnings: readonly string[];

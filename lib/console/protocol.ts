@@ -13,8 +13,8 @@ export * from './protocol-views.js';
  * The JSON protocol between the console's server and its page. Times are Unix milliseconds on the control plane's
  * clock, which the local cloud can pause or speed up.
  *
- * The page receives one `Message` per server-sent event at `STREAM_PATH`, with `?group=ID` while a group is open.
- * Opening another group opens another stream. Every stream starts with the full state, so reconnecting is enough to
+ * The page receives one `Message` per server-sent event at `STREAM_PATH`, with a `group=ID` for each open group.
+ * A browser's tabs share one stream, and opening a group opens another. Every stream starts with the full state, so reconnecting is enough to
  * catch up.
  *
  * The page POSTs an `Action` to `ACT_PATH`, as `application/json` with the header `TOKEN_HEADER`, and gets an `Answer`.
@@ -40,9 +40,9 @@ export type Message =
     }
   /** The items that `holdfast status` shows, sent whenever they change. */
   | { readonly kind: 'attention'; readonly items: readonly AttentionItem[] }
-  /** The stream's group, whenever it changes. */
+  /** An open group, whenever it changes. */
   | { readonly kind: 'group'; readonly group: GroupDetail }
-  /** The stream's group does not exist. */
+  /** An open group does not exist. */
   | { readonly kind: 'no-group'; readonly id: string; readonly message: string }
   /** Newer events of that group, oldest first; with `reset`, they replace those that were sent before. */
   | {

@@ -132,6 +132,7 @@ export const healthyMembers = async (
           },
         }),
     ...(cluster?.kind === 'lost' ? { Survivors: survivorViews(all, answers, record.volumes) } : {}),
+    ...(cluster?.kind === 'lost' && cluster.reporters && { Reporters: cluster.reporters }),
     ...(OtherGroups.length > 0 && { OtherGroups }),
   };
 };

@@ -13,10 +13,10 @@ import {
 } from '../../core/member/set-aside.js';
 import { requireEc2 } from '../../core/spec/ec2-only.js';
 import type { Params, Result } from '../api-types.js';
-import { flavorContext } from '../health/ask-flavor.js';
 import { loadRevision } from '../load-revision.js';
 import type { Runtime } from '../runtime.js';
 import { command } from './command.js';
+import { formsCluster } from './forms-cluster.js';
 import { servingNamed } from './instances.js';
 import { iso } from './iso.js';
 import { atMostAWeek } from './lifecycle.js';
@@ -117,11 +117,8 @@ const refuseNeeded = async (
   if (as === 'protected') return;
   const revision = await loadRevision(runtime, record);
   if (as === 'detached') requireEc2(revision.spec, 'group detach');
-  const { allocation, flavor } = revision.spec;
-  const forms = runtime.flavors
-    .find(flavor.plugin)
-    ?.cluster?.(flavor.properties, flavorContext(runtime, revision));
-  if (revision.quorum !== undefined || forms !== undefined)
+  const { allocation } = revision.spec;
+  if (formsCluster(runtime, revision))
     throw new RefusedError(
       `the members of group "${record.id}" form a cluster, which needs each of them: freeze the group to look at one`,
     );

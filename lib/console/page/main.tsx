@@ -2,21 +2,24 @@ import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { App } from './components/app.js';
 import { connect } from './state/connection.js';
+import { closeDialog } from './state/dialogs.js';
+import { keepDrafts } from './state/draft.js';
 import { placeOf } from './state/place.js';
 import { listenForShortcuts } from './state/shortcuts.js';
-import { groupFilter, openCell, pageTitle, place } from './state/store.js';
+import { eventFilter, groupFilter, openCell, pageTitle, place } from './state/store.js';
 import { applyTheme } from './state/theme.js';
 
 const root = document.querySelector('#root');
 if (root === null) throw new Error('the page has no #root');
 
 applyTheme();
+keepDrafts();
 listenForShortcuts();
 addEventListener('hashchange', () => {
-  // The skip link's `#main` is not a route.
-  if (!location.hash.startsWith('#/')) return;
   place.value = placeOf(location.hash);
   openCell.value = undefined;
+  eventFilter.value = '';
+  closeDialog();
   scrollTo(0, 0);
 });
 connect();

@@ -10,7 +10,7 @@ import { headline } from '../../../lib/console/page/format/headline.js';
 import { matchingEvents } from '../../../lib/console/page/format/matching-events.js';
 import { matchingGroups } from '../../../lib/console/page/format/matching-groups.js';
 import { nextCell } from '../../../lib/console/page/format/next-cell.js';
-import { changeText, confirmationFor } from '../../../lib/console/page/format/plans.js';
+import { changeText } from '../../../lib/console/page/format/plans.js';
 import { rolloutFacts, rolloutReason, rolloutShare } from '../../../lib/console/page/format/rollout.js';
 import { wordsOf } from '../../../lib/console/page/format/words.js';
 import { byZone, cellText } from '../../../lib/console/page/format/zones.js';
@@ -178,10 +178,8 @@ describe('rollouts, plans and events', () => {
     ]);
   });
 
-  it('require confirmation only for plans beyond the budget', () => {
+  it('count the groups that change', () => {
     const plan = { group: 'web', plan: 'Terminating 6', changed: true, destroys: 0, warnings: [] };
-    expect(confirmationFor([plan])).toBeUndefined();
-    expect(confirmationFor([plan, { ...plan, group: 'db', destroys: 6 }])?.typed).toBe('db');
     expect([changeText([plan]), changeText([plan, { ...plan, changed: false }])]).toEqual([
       'changes 1 group',
       'changes 1 of 2 groups',

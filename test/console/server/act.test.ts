@@ -220,3 +220,13 @@ describe('a request of a page', () => {
     expect(parseAction(value)).toHaveProperty('issues');
   });
 });
+
+it('reconnects the instances that are cut off when it removes every fault', async () => {
+  const target = aTarget({
+    'Cloud.ClearFaults': () => ({}),
+    'Cloud.List': () => ({ Instances: [{ ID: 'i-1' }, { ID: 'i-2', CutOff: true }] }) as never,
+    'Cloud.Reconnect': () => ({}),
+  });
+  await act({ target, where: 'local', requestId: () => 'r' }, { kind: 'clear-faults' });
+  expect(target.calls.slice(2)).toEqual([['Cloud.Reconnect', { ID: 'i-2' }]]);
+});

@@ -64,8 +64,11 @@ const undoneByDocument = async (runtime: Runtime, commit: Commit): Promise<reado
   const oldest = history.findLast((it) => it.number > known || (hasKeptSize && isManual(it)));
   if (oldest === undefined) return [];
   const since = history.find(({ number }) => number < oldest.number) ?? oldest;
-  return undoneLines(commit, await readSteps(runtime, record, since), (step, path) => {
+  const steps = await readSteps(runtime, record, since);
+  return undoneLines(commit, steps, (step, path) => {
     const { entry, before } = step;
+    // An editor starts from the stored spec, so only the return of an earlier value undoes something.
+    if (origin.fromEditor && !steps.some((it) => agreeAt(it.before, parsed.properties, path))) return false;
     // With `--changed`, `checkConflicts` reports everything but a new size.
     if (origin.mark !== undefined && !isSize(path)) return false;
     // A fix after a rollback undoes nothing, and `checkConflicts` reports a return to the same config.

@@ -1,4 +1,4 @@
-import { dialog } from '../state/dialogs.js';
+import { dialog, opening } from '../state/dialogs.js';
 import { groups, isStale, selected } from '../state/store.js';
 import { CompareDialog } from './compare-dialog.js';
 import { StaleNote } from './connection-badge.js';
@@ -18,17 +18,17 @@ import { TopBar } from './top-bar.js';
 
 export const App = () => (
   <div class={isStale.value ? 'page is-stale' : 'page'}>
-    <a class="skip" href="#main">
+    <button type="button" class="skip" onClick={() => document.getElementById('main')?.focus()}>
       Skip to the main content
-    </a>
+    </button>
     <TopBar />
     <StaleNote />
     <FaultPanel />
     <Place />
     <Tip />
-    <NoteBar />
+    {dialog.value === undefined ? <NoteBar /> : null}
     <DropTarget />
-    <OpenDialog />
+    <OpenDialog key={opening.value} />
   </div>
 );
 
@@ -61,8 +61,8 @@ const OpenDialog = () => {
   const open = dialog.value;
   if (open === undefined) return null;
   if (open === 'help') return <HelpDialog />;
-  if (open === 'plan') return <PlanDialog />;
-  if ('scale' in open) return <ScaleDialog id={open.scale} />;
+  if ('editor' in open) return <PlanDialog {...open.editor} />;
+  if ('scale' in open) return <ScaleDialog id={open.scale} given={open.size} />;
   if ('compare' in open) return <CompareDialog {...open.compare} />;
   return <QuestionDialog question={open.question} />;
 };

@@ -1,4 +1,5 @@
-import type { AsideAs, Cell } from '../../protocol.js';
+import type { AsideAs, Cell, GroupDetail } from '../../protocol.js';
+import { offers } from '../format/offers.js';
 import { actAndTell } from '../state/act.js';
 import { ask } from '../state/dialogs.js';
 import { readOnly } from '../state/store.js';
@@ -49,7 +50,7 @@ const WAYS: readonly Way[] = [
 ];
 
 interface AsideActionsProps {
-  readonly group: string;
+  readonly group: GroupDetail;
   readonly instance: string;
   readonly cell: Cell;
 }
@@ -57,9 +58,10 @@ interface AsideActionsProps {
 /** Protect, standby and detach, or the buttons that end them. */
 export const AsideActions = ({ group, instance, cell }: AsideActionsProps) => {
   if (['leaving', 'terminating', 'warm'].includes(cell.bucket)) return null;
-  // The control plane refuses to take a cluster's member out of service, and to protect a retained instance or take it back.
+  // The control plane also refuses to detach a declared pet, and to protect a retained instance or take it back.
+  const isDeclaredPet = cell.logicalId !== undefined && cell.bucket !== 'surplus';
   const offered = WAYS.filter(
-    ({ as }) => (cell.role === undefined || as === 'protected') && (!cell.retained || as === 'detached'),
+    ({ as }) => offers(group, as) && (as === 'detached' ? !isDeclaredPet : !cell.retained),
   );
   return (
     <>
@@ -73,8 +75,8 @@ export const AsideActions = ({ group, instance, cell }: AsideActionsProps) => {
             disabled={readOnly.value !== undefined}
             onClick={() =>
               isSet
-                ? actAndTell({ kind: 'take-back', group, instance, as: way.as })
-                : askAside(group, instance, way)
+                ? actAndTell({ kind: 'take-back', group: group.id, instance, as: way.as })
+                : askAside(group.id, instance, way)
             }
           >
             {isSet ? way.end : `${way.verb}…`}

@@ -3,6 +3,7 @@ import { statusLook } from '../format/group-status.js';
 import { lengthText, untilText } from '../format/time.js';
 import { actAndTell } from '../state/act.js';
 import { ask } from '../state/dialogs.js';
+import { endHold, risksOf } from '../state/holds.js';
 import { attention, now, readOnly, stackOf } from '../state/store.js';
 import { AttentionList } from './attention-list.js';
 import { MessageText } from './message-text.js';
@@ -40,7 +41,8 @@ const ProblemPanel = ({ group, problem }: { readonly group: GroupDetail; readonl
   );
 };
 
-const Override = ({ group: { id, breaker, cells, healthy, declared } }: { readonly group: GroupDetail }) => {
+const Override = ({ group }: { readonly group: GroupDetail }) => {
+  const { id, breaker, cells, healthy, declared } = group;
   const { since = now.value, overrideUntil } = breaker;
   if (overrideUntil !== undefined && overrideUntil > now.value)
     return <p>Repair continues until the override expires {untilText(overrideUntil, now.value)}.</p>;
@@ -56,7 +58,7 @@ const Override = ({ group: { id, breaker, cells, healthy, declared } }: { readon
         type="button"
         class={healthy < declared ? 'button danger' : 'button'}
         disabled={readOnly.value !== undefined}
-        onClick={() => askOverride(id)}
+        onClick={() => askOverride(id, risksOf(group.problems, '--override-breaker'))}
       >
         Override…
       </button>
@@ -64,12 +66,13 @@ const Override = ({ group: { id, breaker, cells, healthy, declared } }: { readon
   );
 };
 
-const askOverride = (group: string): void =>
+const askOverride = (group: string, risks: readonly string[]): void =>
   ask({
     title: `Override the breaker of ${group}?`,
     lines: [
       'Repair resumes for this time, although many instances failed at once. It terminates and replaces unhealthy instances, within the budget.',
     ],
+    risks,
     verb: 'Override',
     typed: group,
     fields: [{ label: 'Duration', value: '30m', hint: 'For example 30m or 2h' }],
@@ -102,7 +105,13 @@ const Frozen = ({ group, freeze: { reason, until, fleet, observes } }: FrozenPro
         type="button"
         class="button"
         disabled={readOnly.value !== undefined}
-        onClick={() => actAndTell({ kind: 'thaw', ...(fleet ? ofStack(group.id) : { group: group.id }) })}
+        onClick={() =>
+          endHold(
+            { kind: 'thaw', ...(fleet ? ofStack(group.id) : { group: group.id }) },
+            'Thaw',
+            risksOf([...group.problems, ...(fleet ? attention.value : [])], 'thaw'),
+          )
+        }
       >
         Thaw{fleet ? ' the fleet' : ''}
       </button>

@@ -6,6 +6,7 @@ import { Glyph } from './glyph.js';
 const SIGNS: Readonly<Partial<Record<Bucket, Sign>>> = {
   surplus: 'plus',
   unhealthy: 'cross',
+  'no-quorum': 'alert',
   unknown: 'question',
   absent: 'question',
   waiting: 'pause',

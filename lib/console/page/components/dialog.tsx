@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { closeDialog } from '../state/dialogs.js';
+import { NoteBar } from './note-bar.js';
 
 interface DialogProps {
   readonly title: string;
@@ -34,7 +35,10 @@ export const Dialog = ({ title, isWide = false, children }: DialogProps) => {
     const before = document.activeElement;
     const opened = box.current;
     opened?.showModal();
-    opened?.querySelector<HTMLElement>('input:not([type="file"]), textarea')?.focus();
+    const field = opened?.querySelector<HTMLInputElement>('input:not([type="file"]), textarea');
+    // A long text would open at its end, and a field below a plan would hide the plan's first lines.
+    if (field instanceof HTMLTextAreaElement) field.setSelectionRange(0, 0);
+    field?.focus({ preventScroll: true });
     return () => {
       opened?.close();
       giveBack(before);
@@ -62,6 +66,7 @@ export const Dialog = ({ title, isWide = false, children }: DialogProps) => {
         </button>
       </header>
       {children}
+      <NoteBar />
     </dialog>
   );
 };

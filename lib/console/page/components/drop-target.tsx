@@ -1,8 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { tell } from '../state/act.js';
-import { dialog } from '../state/dialogs.js';
 import { openPlan } from '../state/draft.js';
+import { tell } from '../state/notes.js';
 
 /** A larger file is not a config. */
 const LARGEST_BYTES = 1_000_000;
@@ -28,9 +27,7 @@ export const DropTarget = () => {
         tell(`"${file.name}" is larger than 1 MB, the limit for a config`, true);
         return;
       }
-      const text = await file.text();
-      dialog.value = undefined;
-      requestAnimationFrame(() => openPlan({ key: `file ${file.name}`, base: '' }, text));
+      openPlan({ key: `file ${file.name}`, base: '' }, await file.text());
     };
     addEventListener('dragover', over);
     addEventListener('dragleave', leave);

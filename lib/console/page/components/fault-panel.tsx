@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
 import { FASTEST, type FaultSwitch, type FaultsView } from '../../protocol.js';
 import { untilText } from '../format/time.js';
 import { actAndTell } from '../state/act.js';
@@ -16,9 +17,14 @@ const THROTTLE_SECONDS = 60;
 /** The panel that injects faults into the local cloud. */
 export const FaultPanel = () => {
   const view = faults.value;
+  const panel = useRef<HTMLElement>(null);
+  // Its button stays in view when the page is scrolled.
+  useEffect(() => {
+    panel.current?.scrollIntoView({ block: 'start' });
+  }, [faultsShown.value]);
   if (!faultsShown.value || view === undefined) return null;
   return (
-    <aside class="faults" aria-label="Faults of the local cloud">
+    <aside ref={panel} class="faults" aria-label="Faults of the local cloud">
       <header>
         <h2>Inject faults</h2>
         <p class="soft">Local cloud only. Open a group or an instance to inject faults into instances.</p>
@@ -174,7 +180,7 @@ const Active = ({ view: { active, cutOff } }: { readonly view: FaultsView }) => 
           </li>
         ))}
       </ul>
-      {active.length > 1 ? (
+      {active.length + cutOff.length > 1 ? (
         <button type="button" class="button" onClick={() => actAndTell({ kind: 'clear-faults' })}>
           Remove all
         </button>

@@ -60,6 +60,7 @@ const Head = ({ group }: { readonly group: GroupDetail }) => (
     <p class="soft">
       {group.flavor === undefined ? null : <>{group.flavor} · </>}
       revision {group.revision} · config <span class="code">{group.configHash.slice(0, 8)}</span>
+      {group.launches?.images.length ? ` · ${group.launches.images.join(', ')}` : null}
     </p>
     <dl class="figures">
       <Figure name="declared" value={group.declared} />

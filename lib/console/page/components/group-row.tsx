@@ -1,5 +1,5 @@
 import type { GroupSummary } from '../../protocol.js';
-import { groupStatus, needsAttention } from '../format/group-status.js';
+import { groupStatus } from '../format/group-status.js';
 import { agoText } from '../format/time.js';
 import { hashOf } from '../state/place.js';
 import { now } from '../state/store.js';
@@ -74,7 +74,7 @@ const Why = ({ group }: GroupProps) => {
   const { cause, condition } = group.state;
   const wait =
     condition === 'progressing' ? group.waits?.find(({ why }) => !cause?.includes(why)) : undefined;
-  if ((cause ?? wait) === undefined || needsAttention(group)) return null;
+  if ((cause ?? wait) === undefined || group.state.rank !== undefined) return null;
   return (
     <span class="why soft">
       {cause === undefined ? null : <MessageText text={wait === undefined ? cause : `${cause}. `} />}

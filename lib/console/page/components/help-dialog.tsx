@@ -13,6 +13,7 @@ const MEANINGS: Readonly<Record<Bucket, string>> = {
   booting: 'Not healthy yet, and within its grace period.',
   waiting: 'Waits for its BeforeService hook.',
   unhealthy: 'Fails its health checks.',
+  'no-quorum': 'Cannot serve, because its cluster has no quorum.',
   unknown: 'Its health cannot be checked. It is not replaced for that.',
   absent: 'EC2 does not show it, but it may still be running.',
   standby: 'A user took it out of service. Holdfast does not terminate it.',
@@ -24,7 +25,14 @@ const MEANINGS: Readonly<Record<Bucket, string>> = {
   later: 'Will be launched after the rollout.',
 };
 
-/** Explains the cells and lists every shortcut. */
+const STATES = {
+  converged: 'Every declared instance exists, is healthy and has the current config.',
+  progressing: 'The group converges by itself: it is launching, repairing or updating.',
+  down: 'The group has served, and now has no healthy instance.',
+  'cluster down': 'The members have no quorum, so the cluster does not serve.',
+};
+
+/** Explains the states and the cells, and lists every shortcut. */
 export const HelpDialog = () => (
   <Dialog title="Help" isWide>
     <div class="dialog-body help">
@@ -61,6 +69,15 @@ export const HelpDialog = () => (
         </dl>
       </section>
       <section>
+        <h3>States</h3>
+        <dl class="shortcuts">
+          {Object.entries(STATES).map(([name, meaning]) => (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{meaning}</dd>
+            </div>
+          ))}
+        </dl>
         <h3>Keys</h3>
         <dl class="shortcuts">
           {SHORTCUTS.map(({ keys, does }) => (

@@ -1,14 +1,15 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { repeats } from '../../../core/text/repeats.js';
-import type { AsideAs, Cell, FaultAction, GroupDetail } from '../../protocol.js';
+import type { AsideAs, Cell, GroupDetail } from '../../protocol.js';
 import { awsLinks } from '../format/aws-links.js';
 import { BUCKETS, bucketText } from '../format/bucket.js';
 import { leaderRole } from '../format/cluster.js';
 import { marketOf } from '../format/instance-order.js';
+import { offers } from '../format/offers.js';
 import { agoText, momentText, untilText } from '../format/time.js';
 import { besideText, cellAt } from '../format/zones.js';
 import { actAndTell } from '../state/act.js';
-import { ask, askReplace } from '../state/dialogs.js';
+import { askPlanned } from '../state/planned.js';
 import { eventFilter, faults, isLocal, now, openCell, readOnly, sideTab } from '../state/store.js';
 import { AsideActions } from './aside-actions.js';
 import { HealthHistory } from './health-history.js';
@@ -69,7 +70,7 @@ export const InstancePanel = ({ group }: { readonly group: GroupDetail }) => {
       {cell.instance === undefined ? null : (
         <HealthHistory instance={cell.instance} launchedAt={cell.launchedAt} />
       )}
-      {cell.instance === undefined ? null : <Actions group={group.id} instance={cell.instance} cell={cell} />}
+      {cell.instance === undefined ? null : <Actions group={group} instance={cell.instance} cell={cell} />}
     </section>
   );
 };
@@ -133,7 +134,7 @@ const configText = ({ configHash, upToDate, adoptedAsIs }: Cell): string | undef
 };
 
 interface ActionsProps {
-  readonly group: string;
+  readonly group: GroupDetail;
   readonly instance: string;
   readonly cell: Cell;
 }
@@ -146,20 +147,24 @@ const Actions = ({ group, instance, cell }: ActionsProps) => (
       onClick={() => {
         eventFilter.value = instance;
         sideTab.value = 'events';
+        // On a narrow screen the events are below the group.
+        document.querySelector('.side')?.scrollIntoView({ block: 'nearest' });
       }}
     >
       Show events
     </button>
     <AsideActions group={group} instance={instance} cell={cell} />
-    <button
-      type="button"
-      class="button danger"
-      disabled={readOnly.value !== undefined}
-      onClick={() => (cell.retained ? askTerminate : askReplace)(group, instance)}
-    >
-      {cell.retained ? 'Terminate…' : 'Replace…'}
-    </button>
-    {isLocal.value ? <Break instance={instance} /> : <Elsewhere cell={cell} />}
+    {offers(group, 'replace') && cell.bucket !== 'terminating' ? (
+      <button
+        type="button"
+        class="button danger"
+        disabled={readOnly.value !== undefined}
+        onClick={() => askReplace(group.id, instance, cell)}
+      >
+        {cell.retained ? 'Terminate…' : 'Replace…'}
+      </button>
+    ) : null}
+    {isLocal.value ? <Break instance={instance} cell={cell} /> : <Elsewhere cell={cell} />}
   </div>
 );
 
@@ -179,45 +184,42 @@ const Elsewhere = ({ cell }: { readonly cell: Cell }) => {
   );
 };
 
-const askTerminate = (group: string, instance: string): void =>
-  ask({
-    title: `Terminate ${instance}?`,
-    lines: [
-      'The retained instance is terminated without its hook, and its logs and data are lost. Another instance has its place already.',
-    ],
-    verb: 'Terminate',
-    typed: group,
-    run: () => actAndTell({ kind: 'replace', group, instances: [instance], confirm: true }),
-  });
+const askReplace = (group: string, instance: string, { retained }: Cell): Promise<void> => {
+  const verb = retained ? 'Terminate' : 'Replace';
+  const line = retained
+    ? 'The retained instance is terminated without its hook, and its logs and data are lost. Another instance has its place already.'
+    : 'The instance is drained, terminated and replaced, as soon as the budget and the quorum allow.';
+  return askPlanned(
+    { kind: 'replace', group, instances: [instance] },
+    { title: `${verb} ${instance}?`, lines: [line], verb },
+  );
+};
 
-const WAYS: readonly { readonly kind: 'kill' | 'cut-off' | 'stop' | 'terminate'; readonly label: string }[] =
-  [
-    { kind: 'kill', label: 'Kill its software' },
-    { kind: 'cut-off', label: 'Cut off' },
-    { kind: 'stop', label: 'Stop' },
-    { kind: 'terminate', label: 'Terminate' },
-  ];
+/** The label of each fault, and of the action that ends it. */
+const FAULTS = {
+  reconnect: 'Reconnect',
+  start: 'Start',
+  kill: 'Kill its software',
+  'cut-off': 'Cut off',
+  stop: 'Stop',
+  terminate: 'Terminate',
+} as const;
 
 /** Faults that bypass the control plane. */
-const Break = ({ instance }: { readonly instance: string }) => {
+const Break = ({ instance, cell }: Omit<ActionsProps, 'group'>) => {
   const isCutOff = faults.value?.cutOff.includes(instance) ?? false;
-  const ways: readonly {
-    readonly kind: 'reconnect' | (typeof WAYS)[number]['kind'];
-    readonly label: string;
-  }[] = isCutOff
-    ? [{ kind: 'reconnect', label: 'Reconnect' }, ...WAYS.filter(({ kind }) => kind !== 'cut-off')]
-    : WAYS;
+  const kinds: readonly (keyof typeof FAULTS)[] =
+    cell.state === 'stopped'
+      ? ['start', 'terminate']
+      : isCutOff
+        ? ['reconnect', 'kill', 'stop', 'terminate']
+        : ['kill', 'cut-off', 'stop', 'terminate'];
   return (
     <fieldset class="buttons break" aria-label="Inject a fault">
       <span class="soft">Inject a fault:</span>
-      {ways.map(({ kind, label }) => (
-        <button
-          key={kind}
-          type="button"
-          class="button"
-          onClick={() => actAndTell({ kind, instance } satisfies FaultAction)}
-        >
-          {label}
+      {kinds.map((kind) => (
+        <button key={kind} type="button" class="button" onClick={() => actAndTell({ kind, instance })}>
+          {FAULTS[kind]}
         </button>
       ))}
     </fieldset>

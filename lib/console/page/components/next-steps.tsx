@@ -1,14 +1,17 @@
+import { plural } from '../../../core/text/plural.js';
 import type { Problem } from '../../protocol.js';
 import { momentText } from '../format/time.js';
-import { tell } from '../state/act.js';
-import { now } from '../state/store.js';
+import { actAndTell } from '../state/act.js';
+import { ask } from '../state/dialogs.js';
+import { tell } from '../state/notes.js';
+import { now, readOnly } from '../state/store.js';
 import { MessageText } from './message-text.js';
 
 /** The steps that end a problem, safest first. */
 export const NextSteps = ({ next }: Pick<Problem, 'next'>) =>
   next.length === 0 ? null : (
     <ol class="next-steps" aria-label="Next steps">
-      {next.map(({ command, does, wait, losesData, alternative }) => (
+      {next.map(({ command, does, wait, losesData, alternative, inCloud }) => (
         <li key={does}>
           <div class="next-step">
             {command === undefined ? null : (
@@ -24,11 +27,36 @@ export const NextSteps = ({ next }: Pick<Problem, 'next'>) =>
                 `wait${wait.until === undefined ? '' : ` until ${momentText(wait.until, now.peek())}`}: `}
               <MessageText text={does} />
             </span>
+            {inCloud === undefined ? null : <CloudButton {...inCloud} does={does} />}
           </div>
         </li>
       ))}
     </ol>
   );
+
+const VERBS = { start: 'Start', stop: 'Stop', terminate: 'Terminate' } as const;
+
+type CloudButtonProps = NonNullable<Problem['next'][number]['inCloud']> & { readonly does: string };
+
+/** Takes a step in the local cloud that needs the AWS CLI elsewhere. */
+const CloudButton = ({ kind, instances, does }: CloudButtonProps) => {
+  const verb = VERBS[kind];
+  const title = `${verb} ${plural(instances.length, 'instance')}`;
+  const run = async () => {
+    for (const instance of instances) if (!(await actAndTell({ kind, instance }))) return false;
+    return true;
+  };
+  return (
+    <button
+      type="button"
+      class="button"
+      disabled={readOnly.value !== undefined}
+      onClick={() => ask({ title: `${title}?`, lines: [does], verb, run })}
+    >
+      {title}…
+    </button>
+  );
+};
 
 const Command = ({ text }: { readonly text: string }) => (
   <span class="command">

@@ -1,26 +1,31 @@
-import { note } from '../state/act.js';
+import { dismiss, type Note, notes } from '../state/notes.js';
 import { Glyph } from './glyph.js';
 import { MessageText } from './message-text.js';
 
-/** Shows the outcome of the last action. */
+/** Shows the actions that are under way, and the outcomes of the last ones. */
 export const NoteBar = () => (
-  <div role="status">
-    {note.value === undefined ? null : (
-      <div class="note">
-        <Glyph sign={note.value.isBad ? 'cross' : 'check'} />
-        <span>
-          <MessageText text={note.value.text} />
-        </span>
-        <button
-          type="button"
-          class="link"
-          onClick={() => {
-            note.value = undefined;
-          }}
-        >
-          Dismiss
-        </button>
-      </div>
+  <div class="notes" role="status">
+    {notes.value.map((note) =>
+      note.kind === 'pending' ? (
+        <div key={note.id} class="pending">
+          <Glyph sign="turn" />
+          {note.text}
+        </div>
+      ) : (
+        <Outcome key={note.id} note={note} />
+      ),
     )}
+  </div>
+);
+
+const Outcome = ({ note: { id, kind, text } }: { readonly note: Note }) => (
+  <div class={`note is-${kind}`}>
+    <Glyph sign={kind === 'failed' ? 'cross' : 'check'} />
+    <span>
+      <MessageText text={text} />
+    </span>
+    <button type="button" class="link" onClick={() => dismiss(id)}>
+      Dismiss
+    </button>
   </div>
 );

@@ -1,46 +1,62 @@
 import { useSignal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
-import type { Answer } from '../../protocol.js';
-import { changeText, confirmationFor } from '../format/plans.js';
-import { act, tell } from '../state/act.js';
-import { ask, closeDialog } from '../state/dialogs.js';
+import { useEffect, useRef } from 'preact/hooks';
+import type { Answer, PlanView } from '../../protocol.js';
+import { changeText } from '../format/plans.js';
+import { act, plansOf } from '../state/act.js';
+import { closeAfter, closeDialog } from '../state/dialogs.js';
 import { draft, dropDraft, openPlan, stack, subject } from '../state/draft.js';
+import { runPlanned } from '../state/planned.js';
 import { hello, readOnly } from '../state/store.js';
 import { Dialog } from './dialog.js';
 import { Issues } from './issues.js';
 import { Plan } from './plan.js';
 
 /** Shows a config's changes and plan before it is committed. */
-export const PlanDialog = () => {
+export const PlanDialog = ({ plansAtOnce }: { readonly plansAtOnce: boolean }) => {
   const answer = useSignal<Answer | undefined>(undefined);
   const planned = useSignal({ text: '', stack: stack.value });
-  const isBusy = useSignal(false);
+  const work = useSignal<'Planning…' | 'Committing…' | undefined>(undefined);
+  const buttons = useRef<HTMLDivElement>(null);
   const plan = async () => {
     const asked = { text: draft.value, stack: stack.value };
-    if (asked.text.trim() === '' || isBusy.value || !isStackChosen()) return;
-    isBusy.value = true;
-    answer.value = await act({ kind: 'plan', ...atStack(asked) });
+    if (asked.text.trim() === '' || work.value || !isStackChosen()) return;
+    work.value = 'Planning…';
+    answer.value = await act({ kind: 'plan', ...documentOf(asked) });
     planned.value = asked;
-    isBusy.value = false;
+    work.value = undefined;
   };
   useEffect(() => {
-    plan();
+    if (plansAtOnce) plan();
   }, []);
-  const plans =
-    answer.value?.ok && answer.value.result.kind === 'plans' ? answer.value.result.plans : undefined;
+  const plans = plansOf(answer.value);
+  const isEdited = draft.value !== subject.value.base;
+  // The plan is below the editor.
+  useEffect(() => {
+    if (answer.value !== undefined && isEdited) buttons.current?.scrollIntoView({ block: 'start' });
+  }, [answer.value]);
   const isCurrent =
     plans !== undefined && planned.value.text === draft.value && planned.value.stack === stack.value;
   const canCommit = isCurrent && plans.some(({ changed }) => changed) && readOnly.value === undefined;
+  const statusText = () => {
+    if (work.value !== undefined) return work.value;
+    if (plans === undefined) return !plansAtOnce && isEdited && !answer.value ? 'your earlier draft' : '';
+    return isCurrent ? changeText(plans) : 'edited since the last plan';
+  };
+  const submit = async () => {
+    work.value = 'Committing…';
+    await closeAfter(() => commit(planned.value, plans ?? []));
+    work.value = undefined;
+  };
   return (
     <Dialog title="Plan a config" isWide>
       <div class="dialog-body">
         <StackChoice onChoose={plan} />
         <Source onPlan={plan} />
-        <div class="buttons">
+        <div ref={buttons} class="buttons plan-buttons">
           <button
             type="button"
             class="button"
-            disabled={draft.value.trim() === '' || !isStackChosen() || isBusy.value}
+            disabled={draft.value.trim() === '' || !isStackChosen() || work.value !== undefined}
             onClick={plan}
           >
             Plan
@@ -48,30 +64,28 @@ export const PlanDialog = () => {
           <button
             type="button"
             class="button main"
-            disabled={!canCommit}
-            onClick={() => commit(planned.value, plans ?? [])}
+            disabled={!canCommit || work.value !== undefined}
+            onClick={submit}
           >
             Commit
           </button>
-          {subject.value.base !== '' && draft.value !== subject.value.base ? (
-            <button
-              type="button"
-              class="button"
-              onClick={() => {
-                draft.value = subject.value.base;
-              }}
-            >
+          {isEdited ? (
+            <button type="button" class="button" onClick={dropDraft}>
               Discard edits
             </button>
           ) : null}
+          <button
+            type="button"
+            class="button"
+            onClick={() => {
+              dropDraft();
+              closeDialog();
+            }}
+          >
+            Cancel
+          </button>
           <span class="soft plan-word" role="status">
-            {isBusy.value
-              ? 'Planning…'
-              : plans === undefined
-                ? ''
-                : isCurrent
-                  ? changeText(plans)
-                  : 'edited since the last plan'}
+            {statusText()}
           </span>
         </div>
         {readOnly.value === undefined ? null : <p class="soft">{readOnly.value}</p>}
@@ -91,7 +105,11 @@ interface Asked {
   readonly stack: string | undefined;
 }
 
-const atStack = ({ text, stack: of }: Asked) => ({ text, ...(of === undefined ? {} : { stack: of }) });
+const documentOf = ({ text, stack: of }: Asked) => ({
+  text,
+  ...(of === undefined ? {} : { stack: of }),
+  ...(subject.peek().edited && { edited: true }),
+});
 
 const isStackChosen = (): boolean => hello.value?.stacks === undefined || stack.value !== undefined;
 
@@ -136,13 +154,11 @@ const Source = ({ onPlan }: { readonly onPlan: () => Promise<void> }) => (
           const file = currentTarget.files?.[0];
           if (file === undefined) return;
           openPlan({ key: `file ${file.name}`, base: '' }, await file.text());
-          await onPlan();
         }}
       />
     </span>
     <textarea
       class="field code source"
-      rows={8}
       spellcheck={false}
       placeholder={'{"groups": {"web": {"Properties": {…}}}}'}
       value={draft.value}
@@ -157,38 +173,14 @@ const Source = ({ onPlan }: { readonly onPlan: () => Promise<void> }) => (
   </label>
 );
 
-/** Needs the group's name typed if the plan terminates more instances at once than the budget allows. */
-const commit = async (asked: Asked, plans: Parameters<typeof confirmationFor>[0]): Promise<void> => {
-  const confirmation = confirmationFor(plans);
-  if (confirmation !== undefined) {
-    ask({ ...confirmation, verb: 'Commit', run: () => commitNow(asked, true) });
-    return;
-  }
-  await commitNow(asked, false);
-};
-
-const commitNow = async (asked: Asked, confirm: boolean): Promise<void> => {
-  const answer = await act({
-    kind: 'commit',
-    ...atStack(asked),
-    edited: subject.peek().edited,
-    ...(confirm ? { confirm } : {}),
-  });
-  if (!answer.ok && answer.error.code === 'ConfirmationNeeded' && !confirm) {
-    ask({
-      title: 'Commit anyway?',
-      lines: [answer.error.message],
+const commit = (asked: Asked, plans: readonly PlanView[]): Promise<boolean> =>
+  runPlanned(
+    { kind: 'commit', ...documentOf(asked) },
+    {
+      plans,
       verb: 'Commit',
-      run: () => commitNow(asked, true),
-    });
-    return;
-  }
-  if (!answer.ok) {
-    tell(answer.error.message, true);
-    return;
-  }
-  closeDialog();
-  dropDraft();
-  const plans = answer.result.kind === 'plans' ? answer.result.plans : [];
-  tell(`Committed ${plans.map(({ group, plan }) => `${group}: ${plan.split('\n')[0]}`).join('; ')}`);
-};
+      planAgain: () => openPlan(subject.peek(), asked.text),
+      onDone: dropDraft,
+      onCancel: dropDraft,
+    },
+  );

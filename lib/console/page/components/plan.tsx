@@ -1,6 +1,7 @@
 import { type DiffLine, diffLines } from '../../../cli/diff-lines.js';
 import { plural } from '../../../core/text/plural.js';
 import type { PlanView } from '../../protocol.js';
+import { MessageText } from './message-text.js';
 import { Status } from './status.js';
 
 /** The plan of one group: the control plane's words, then the difference of the spec. */
@@ -16,11 +17,15 @@ export const Plan = ({
         {group} {before === '' && after !== '' ? <span class="chip busy">new</span> : null}
       </h3>
       <p class="plan-first">
-        {changed ? first : <Status sign="check" tone="good" word={`${first}: nothing changes`} />}
+        {changed ? (
+          <MessageText text={first} />
+        ) : (
+          <Status sign="check" tone="good" word={`${first}: nothing changes`} />
+        )}
       </p>
       {more.map((line) => (
         <p key={line} class="soft">
-          {line}
+          <MessageText text={line} />
         </p>
       ))}
       {destroys > 0 ? (
@@ -34,7 +39,7 @@ export const Plan = ({
       ) : null}
       {warnings.map((warning) => (
         <p key={warning}>
-          <Status sign="alert" tone="doubt" word={warning} />
+          <Status sign="alert" tone="doubt" word={<MessageText text={warning} />} />
         </p>
       ))}
       {before === after ? null : <Diff lines={diffLines(before, after)} />}

@@ -1,28 +1,26 @@
 import { useSignal } from '@preact/signals';
 import type { Question } from '../state/dialogs.js';
-import { closeDialog } from '../state/dialogs.js';
-import { useKeptTexts } from '../state/kept-text.js';
+import { closeAfter } from '../state/dialogs.js';
 import { Dialog } from './dialog.js';
 import { DialogFoot } from './dialog-foot.js';
 import { MessageText } from './message-text.js';
+import { Plan } from './plan.js';
 
 /** Confirms an action. One that terminates or replaces instances needs the group's name typed. */
 export const QuestionDialog = ({ question }: { readonly question: Question }) => {
-  const { title, lines, verb, typed, fields = [], run } = question;
+  const { title, lines, risks = [], plans, verb, typed, fields = [], run, onCancel } = question;
   const name = useSignal('');
-  const { texts, write, forget } = useKeptTexts(
-    title,
-    fields.map(({ value }) => value),
-  );
+  const texts = useSignal(fields.map(({ value }) => value));
   const values = texts.value.map((text) => text.trim());
   const isBusy = useSignal(false);
-  const isReady = (typed === undefined || name.value.trim() === typed) && !values.includes('');
+  const isNoop = plans?.every(({ changed }) => !changed) ?? false;
+  const isReady = !isNoop && (typed === undefined || name.value.trim() === typed) && !values.includes('');
   const submit = async (event: Event) => {
     event.preventDefault();
     if (!isReady || isBusy.value) return;
     isBusy.value = true;
-    closeDialog();
-    if ((await run(values)) !== false) forget();
+    await closeAfter(() => run(values));
+    isBusy.value = false;
   };
   return (
     <Dialog title={title}>
@@ -32,18 +30,28 @@ export const QuestionDialog = ({ question }: { readonly question: Question }) =>
             <MessageText text={line} />
           </p>
         ))}
+        {plans?.map((plan) => (
+          <Plan key={plan.group} plan={plan} />
+        ))}
+        {risks.map((risk) => (
+          <p key={risk}>
+            <span class="chip bad">can lose data</span> <MessageText text={risk} />
+          </p>
+        ))}
         {fields.map(({ label, hint }, index) => (
           <label key={label} class="labelled">
             <span>{label}</span>
             <input
               class="field"
               value={texts.value[index]}
-              onInput={({ currentTarget }) => write(index, currentTarget.value)}
+              onInput={({ currentTarget }) => {
+                texts.value = texts.value.map((text, at) => (at === index ? currentTarget.value : text));
+              }}
             />
             <span class="soft">{hint}</span>
           </label>
         ))}
-        {typed === undefined ? null : (
+        {typed === undefined || isNoop ? null : (
           <label class="labelled">
             <span>
               Type <code>{typed}</code> to confirm
@@ -59,7 +67,12 @@ export const QuestionDialog = ({ question }: { readonly question: Question }) =>
             />
           </label>
         )}
-        <DialogFoot verb={verb} isReady={isReady && !isBusy.value} isDanger={typed !== undefined} />
+        <DialogFoot
+          verb={verb}
+          isReady={isReady && !isBusy.value}
+          isDanger={typed !== undefined}
+          onCancel={onCancel}
+        />
       </form>
     </Dialog>
   );

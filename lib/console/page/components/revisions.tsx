@@ -1,7 +1,8 @@
 import type { GroupDetail, RevisionView } from '../../protocol.js';
 import { rolloutLook, rolloutReason } from '../format/rollout.js';
 import { dateText } from '../format/time.js';
-import { askRollback, dialog } from '../state/dialogs.js';
+import { openDialog } from '../state/dialogs.js';
+import { askRollback } from '../state/planned.js';
 import { readOnly } from '../state/store.js';
 import { By } from './by.js';
 import { ChangeList } from './change-list.js';
@@ -110,7 +111,7 @@ const Revision = ({
             class="button"
             aria-label={`Diff of revision ${revision}`}
             onClick={() => {
-              dialog.value = { compare: { group, from: before, to: revision } };
+              openDialog({ compare: { group, from: before, to: revision } });
             }}
           >
             Diff

@@ -4,7 +4,8 @@ import { statusLook } from '../format/group-status.js';
 import { rolloutFacts, rolloutLook, rolloutReason, rolloutShare } from '../format/rollout.js';
 import { agoText, lengthText, untilText } from '../format/time.js';
 import { actAndTell } from '../state/act.js';
-import { askRollback } from '../state/dialogs.js';
+import { endHold, risksOf } from '../state/holds.js';
+import { askRollback } from '../state/planned.js';
 import { now, readOnly } from '../state/store.js';
 import { ChangeList } from './change-list.js';
 import { CommitMessage } from './commit-message.js';
@@ -54,6 +55,11 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
       <CommitMessage text={group.failedMessage} />
       <Controls group={group.id} rollout={rollout} />
       {problem === undefined ? null : <NextSteps next={problem.next} />}
+      {rollout.isWithdrawn ? (
+        <p>
+          Revision {to} was withdrawn, and revision {group.revision} is in force.
+        </p>
+      ) : null}
       {rollout.changes === undefined ? null : <ChangeList changes={rollout.changes} />}
       {isOpen ? <RolloutSteps rollout={rollout} look={look} /> : null}
       {waitsFor === undefined || isOver || group.waits?.some(({ why }) => why === waitsFor) ? null : (
@@ -95,6 +101,8 @@ const Controls = ({ group: id, rollout }: ControlsProps) => {
   const { approvable, resumable, stoppable, canRollBack, problem } = rollout;
   if (!resumable && !approvable && !stoppable) return null;
   const hasFailed = problem?.name === 'rollout failed';
+  const verb = approvable ? 'Approve' : hasFailed ? 'Try again' : 'Resume';
+  const risks = risksOf(problem ? [problem] : [], approvable ? 'approve' : 'resume');
   const isBackBest = hasFailed && canRollBack;
   const back = !canRollBack ? null : (
     <button
@@ -114,9 +122,9 @@ const Controls = ({ group: id, rollout }: ControlsProps) => {
           type="button"
           class={hasFailed ? 'button' : 'button main'}
           disabled={isOff}
-          onClick={() => actAndTell({ kind: 'resume', group: id })}
+          onClick={() => endHold({ kind: 'resume', group: id }, verb, risks)}
         >
-          {approvable ? 'Approve' : hasFailed ? 'Try again' : 'Resume'}
+          {verb}
         </button>
       ) : null}
       {stoppable ? (

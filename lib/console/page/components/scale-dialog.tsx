@@ -1,9 +1,9 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { Answer } from '../../protocol.js';
-import { act } from '../state/act.js';
-import { actConfirmed, closeDialog } from '../state/dialogs.js';
-import { useKeptTexts } from '../state/kept-text.js';
+import { act, plansOf } from '../state/act.js';
+import { closeAfter, openDialog } from '../state/dialogs.js';
+import { runPlanned } from '../state/planned.js';
 import { detail } from '../state/store.js';
 import { Dialog } from './dialog.js';
 import { DialogFoot } from './dialog-foot.js';
@@ -14,12 +14,12 @@ import { Status } from './status.js';
 const TYPING_MS = 250;
 
 /** Asks for a size, and shows the plan before it can be submitted. */
-export const ScaleDialog = ({ id }: { readonly id: string }) => {
+export const ScaleDialog = ({ id, given }: { readonly id: string; readonly given: number | undefined }) => {
   const declared = detail.value?.id === id ? detail.value.declared : undefined;
-  const { texts, write, forget } = useKeptTexts(`scale ${id}`, [String(declared ?? '')]);
-  const [text = ''] = texts.value;
+  const text = useSignal(String(given ?? declared ?? ''));
+  const isBusy = useSignal(false);
   const planned = useSignal<{ readonly size: string; readonly answer: Answer } | undefined>(undefined);
-  const size = text.trim();
+  const size = text.value.trim();
   const isNumber = /^\d{1,6}$/.test(size);
   useEffect(() => {
     if (!isNumber) return;
@@ -34,14 +34,16 @@ export const ScaleDialog = ({ id }: { readonly id: string }) => {
     };
   }, [size, isNumber]);
   const answer = planned.value?.size === size ? planned.value.answer : undefined;
-  const plans = answer?.ok && answer.result.kind === 'plans' ? answer.result.plans : [];
-  const isReady = plans.some(({ changed }) => changed);
+  const plans = plansOf(answer) ?? [];
+  const isReady = !isBusy.value && plans.some(({ changed }) => changed);
   const submit = async (event: Event) => {
     event.preventDefault();
     if (!isReady) return;
-    forget();
-    closeDialog();
-    await actConfirmed({ kind: 'scale', group: id, size: Number(size) }, id, 'Scale');
+    const action = { kind: 'scale', group: id, size: Number(size) } as const;
+    const planAgain = () => openDialog({ scale: id, size: action.size });
+    isBusy.value = true;
+    await closeAfter(() => runPlanned(action, { plans, verb: 'Scale', planAgain }));
+    isBusy.value = false;
   };
   return (
     <Dialog title={`Scale ${id}`}>
@@ -52,8 +54,10 @@ export const ScaleDialog = ({ id }: { readonly id: string }) => {
             class="field"
             inputMode="numeric"
             autocomplete="off"
-            value={text}
-            onInput={({ currentTarget }) => write(0, currentTarget.value)}
+            value={text.value}
+            onInput={({ currentTarget }) => {
+              text.value = currentTarget.value;
+            }}
           />
         </label>
         <div class="scale-plan" role="status">

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import type { Tone } from '../format/bucket.js';
 import type { Sign } from '../format/group-status.js';
 import { Glyph } from './glyph.js';
@@ -5,13 +6,13 @@ import { Glyph } from './glyph.js';
 interface StatusProps {
   readonly sign: Sign;
   readonly tone: Tone;
-  readonly word: string;
+  readonly word: ComponentChildren;
 }
 
 /** A word with its sign, both in its tone. */
 export const Status = ({ sign, tone, word }: StatusProps) => (
   <span class={`status ${tone}`}>
     <Glyph sign={sign} />
-    {word}
+    {typeof word === 'string' ? word : <span>{word}</span>}
   </span>
 );

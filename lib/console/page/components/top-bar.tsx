@@ -1,5 +1,5 @@
 import { clockText, zoneText } from '../format/time.js';
-import { dialog } from '../state/dialogs.js';
+import { openDialog } from '../state/dialogs.js';
 import { openPlan } from '../state/draft.js';
 import { faults, faultsShown, hello, isLocal, now, readOnly, world } from '../state/store.js';
 import { switchTheme, theme } from '../state/theme.js';
@@ -18,7 +18,7 @@ export const TopBar = () => (
   <header class="bar">
     <a class="name" href="#/">
       <Mark />
-      Holdfast
+      <span class="name-word">Holdfast</span>
     </a>
     <span class="target">{hello.value?.target}</span>
     {readOnly.value === undefined ? null : <span class="chip still">read-only</span>}
@@ -44,9 +44,7 @@ export const TopBar = () => (
       type="button"
       class="button plain"
       aria-label="Help and shortcuts"
-      onClick={() => {
-        dialog.value = 'help';
-      }}
+      onClick={() => openDialog('help')}
     >
       ?
     </button>

@@ -24,6 +24,7 @@ export const BUCKETS: Readonly<Record<Bucket, BucketLook>> = {
   waiting: { word: 'waiting', tone: 'busy' },
   launching: { word: 'launching', tone: 'busy' },
   blocked: { word: 'blocked', tone: 'bad', partOf: 'launching' },
+  'no-quorum': { word: 'without quorum', tone: 'bad' },
   unknown: { word: 'unknown', tone: 'doubt' },
   absent: { word: 'absent', tone: 'doubt' },
   unhealthy: { word: 'unhealthy', tone: 'bad' },

@@ -51,20 +51,27 @@ export const statusLook = (name: string, condition: keyof typeof BY_CONDITION): 
   ...(BY_NAME.get(name) ?? BY_CONDITION[condition]),
 });
 
-/** Clients cannot write during a failover, which says more than the group's activity. */
-export const groupStatus = ({ state }: Pick<GroupSummary, 'state'>): GroupStatus =>
-  state.hasNoPrimary
-    ? statusLook('no primary', state.condition === 'blocked' ? 'blocked' : 'warning')
-    : statusLook(state.name, state.condition);
+/** An outage or a failover says more than the group's activity. */
+export const groupStatus = ({ state }: Pick<GroupSummary, 'state'>): GroupStatus => {
+  if (state.hasNoPrimary)
+    return statusLook('no primary', state.condition === 'blocked' ? 'blocked' : 'warning');
+  if (state.outage === undefined) return statusLook(state.name, state.condition);
+  return statusLook(state.outage, isDown({ state }) || state.condition === 'blocked' ? 'blocked' : 'warning');
+};
 
-export const needsAttention = ({ state }: GroupSummary): boolean => state.rank !== undefined;
+export const isDown = ({ state }: Pick<GroupSummary, 'state'>): boolean =>
+  state.outage !== undefined && state.outage !== 'may be down';
+
+export const needsAttention = ({ state }: GroupSummary): boolean =>
+  (state.rank ?? state.outage) !== undefined;
 
 const ORDER: readonly StateView['condition'][] = ['blocked', 'warning', 'progressing', 'ok', 'inactive'];
 
-/** By condition, then by the worst problem, then by name. */
+/** Groups that are down come first. Then by condition, then by the worst problem, then by name. */
 export const byAttention = (groups: readonly GroupSummary[]): readonly GroupSummary[] =>
   [...groups].sort(
     (a, b) =>
+      Number(isDown(b)) - Number(isDown(a)) ||
       ORDER.indexOf(a.state.condition) - ORDER.indexOf(b.state.condition) ||
       rankOf(a) - rankOf(b) ||
       (a.id < b.id ? -1 : 1),

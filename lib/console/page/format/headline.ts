@@ -1,6 +1,6 @@
 import { plural } from '../../../core/text/plural.js';
 import type { GroupSummary } from '../../protocol.js';
-import { needsAttention } from './group-status.js';
+import { isDown, needsAttention } from './group-status.js';
 
 export interface Headline {
   readonly title: string;
@@ -25,6 +25,12 @@ const titleOf = (groups: readonly GroupSummary[]): string => {
   const stacks = new Set(unobserved.map(({ id }) => id.slice(0, Math.max(0, id.lastIndexOf('/')))));
   if (stacks.size > 0 && !stacks.has('')) return `The fleet of ${[...stacks].join(', ')} is not observed`;
   const troubled = groups.filter(needsAttention).length;
+  const down = groups.filter(isDown).length;
+  if (down > 0) {
+    const others =
+      troubled > down ? `, and ${plural(troubled - down, 'more needs', 'more need')} attention` : '';
+    return `${plural(down, 'group is', 'groups are')} down${others}`;
+  }
   if (troubled > 0) return `${plural(troubled, 'group needs', 'groups need')} attention`;
   const progressing = groups.filter(({ state }) => state.condition === 'progressing').length;
   const word = progressing === 0 ? 'converged' : 'progressing';

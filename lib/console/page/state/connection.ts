@@ -1,16 +1,14 @@
 import { effect } from '@preact/signals';
-import { HEARTBEAT_MS, type Message, STREAM_PATH } from '../../protocol.js';
+import { HEARTBEAT_MS, type Message } from '../../protocol.js';
 import { parseVisible } from '../format/parse-visible.js';
+import { joinStream } from './shared-stream.js';
 import { link, selected, tick, world } from './store.js';
 import { afterMessage, withoutGroup } from './world.js';
-
-/** The delay before reconnecting after the server refused. The browser retries other failures by itself. */
-const AGAIN_MS = 3_000;
 
 /** Two heartbeats missed, and a little for a slow network. */
 const SILENT_MS = 2 * HEARTBEAT_MS + 2_000;
 
-/** Keeps a stream open for the fleet and the open group. */
+/** Follows the fleet and the open group. */
 export const connect = (): void => {
   setInterval(() => {
     tick.value = Date.now();
@@ -23,33 +21,32 @@ export const connect = (): void => {
 };
 
 const listen = (group: string | undefined): (() => void) => {
-  let source: EventSource | undefined;
-  let again: ReturnType<typeof setTimeout> | undefined;
   let heardAt = Date.now();
-  const open = () => {
+  let leave: (() => void) | undefined;
+  const join = () => {
+    leave?.();
     heardAt = Date.now();
-    const query = group === undefined ? '' : `?group=${encodeURIComponent(group)}`;
-    source = new EventSource(`${STREAM_PATH}${query}`);
-    source.onmessage = ({ data }) => {
+    leave = joinStream(group, (data) => {
       heardAt = Date.now();
-      hear(parseVisible(String(data)) as Message);
-    };
-    source.onerror = () => {
-      lose();
-      if (source?.readyState === EventSource.CLOSED) again = setTimeout(open, AGAIN_MS);
-    };
+      if (data === undefined) lose();
+      else hear(parseVisible(data) as Message, group);
+    });
   };
   const guard = setInterval(() => {
-    if (source?.readyState !== EventSource.OPEN || Date.now() - heardAt < SILENT_MS) return;
+    if (Date.now() - heardAt < SILENT_MS) return;
     lose();
-    source.close();
-    open();
+    join();
   }, 1_000);
-  open();
+  // A phone suspends the tabs in the background, and one of them may have the stream.
+  const onShown = () => {
+    if (!document.hidden) join();
+  };
+  document.addEventListener('visibilitychange', onShown);
+  join();
   return () => {
     clearInterval(guard);
-    source?.close();
-    clearTimeout(again);
+    document.removeEventListener('visibilitychange', onShown);
+    leave?.();
   };
 };
 
@@ -57,11 +54,18 @@ const lose = (): void => {
   if (link.peek().kind !== 'lost') link.value = { kind: 'lost', since: Date.now() };
 };
 
-const hear = (message: Message): void => {
+const groupOf = (message: Message): string | undefined => {
+  if (message.kind === 'group') return message.group.id;
+  if (message.kind === 'no-group') return message.id;
+  return message.kind === 'events' ? message.group : undefined;
+};
+
+const hear = (message: Message, group: string | undefined): void => {
   const { hello } = world.peek();
   // The server has restarted, perhaps with another version of the page.
   if (message.kind === 'hello' && hello !== undefined && hello.token !== message.token) location.reload();
   if (link.peek().kind !== 'live') link.value = { kind: 'live' };
+  if ((groupOf(message) ?? group) !== group) return;
   tick.value = Date.now();
   world.value = afterMessage(world.peek(), message, Date.now());
 };

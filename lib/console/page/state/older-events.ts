@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { act, tell } from './act.js';
+import { readVisibly } from './act.js';
 import { world } from './store.js';
 import { withOlder } from './world.js';
 
@@ -13,13 +13,9 @@ export const readOlder = async (): Promise<void> => {
   const before = events[0]?.key;
   if (group === undefined || before === undefined || isAsking.peek()) return;
   isAsking.value = true;
-  const answer = await act({ kind: 'events', group, before });
+  const result = await readVisibly({ kind: 'events', group, before });
   isAsking.value = false;
-  if (!answer.ok) {
-    tell(answer.error.message, true);
-    return;
-  }
-  if (answer.result.kind !== 'events') return;
-  world.value = withOlder(world.peek(), group, answer.result.events);
-  if (answer.result.all) allTold.value = new Set([...allTold.peek(), group]);
+  if (result?.kind !== 'events') return;
+  world.value = withOlder(world.peek(), group, result.events);
+  if (result.all) allTold.value = new Set([...allTold.peek(), group]);
 };

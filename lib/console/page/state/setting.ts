@@ -1,15 +1,15 @@
-/** A preference that is stored for the next visit, if the browser allows that. */
-export const setting = (key: string) => ({
+/** A value that is stored for the next visit, if the browser allows that. */
+export const setting = (key: string, storage = (): Storage => localStorage) => ({
   read: (): string | null => {
     try {
-      return localStorage.getItem(key);
+      return storage().getItem(key);
     } catch {
       return null;
     }
   },
   keep: (value: string): void => {
     try {
-      localStorage.setItem(key, value);
+      storage().setItem(key, value);
     } catch {
       // The browser has disabled storage.
     }

@@ -1,4 +1,4 @@
-import { dialog } from './dialogs.js';
+import { dialog, openDialog } from './dialogs.js';
 import { openPlan } from './draft.js';
 import { hashOf } from './place.js';
 import { faultsShown, isLocal, openCell, selected, shownGroups } from './store.js';
@@ -16,7 +16,7 @@ export const SHORTCUTS: readonly { readonly keys: readonly string[]; readonly do
   { keys: ['u'], does: 'switch between UTC and local time' },
   { keys: ['←', '→', '↑', '↓'], does: 'move between the squares of a group' },
   { keys: ['Enter'], does: 'open the selected instance' },
-  { keys: ['Esc'], does: 'close the dialog or panel; your input is kept' },
+  { keys: ['Esc'], does: 'close the dialog or panel; the draft of a config is kept' },
   { keys: ['?'], does: 'show this help' },
 ];
 
@@ -42,9 +42,7 @@ const DOES: Readonly<Record<string, () => void>> = {
   },
   t: switchTheme,
   u: switchZone,
-  '?': () => {
-    dialog.value = 'help';
-  },
+  '?': () => openDialog('help'),
 };
 
 /** Handles shortcuts, except in an input or while a dialog is open. */

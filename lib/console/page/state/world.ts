@@ -37,8 +37,11 @@ const MOST_EVENTS = 5_000;
 /** The world after one message, which came at `toldAt` on the page's own clock. Pure. */
 export const afterMessage = (world: World, message: Message, toldAt: number): World => {
   switch (message.kind) {
-    case 'hello':
-      return { ...world, hello: message };
+    case 'hello': {
+      // A new stream reports only trouble that still lasts.
+      const { trouble: _, ...rest } = world;
+      return { ...rest, hello: message };
+    }
     case 'clock':
       return { ...world, clock: { ...message.clock, toldAt } };
     case 'groups':

@@ -39,6 +39,27 @@ describe.skipIf(!hasBrowser)('the console of a real control plane', () => {
     return page;
   };
 
+  /** Serves the local cloud as the stack `prod`. */
+  const withStack = async (
+    flags: readonly string[],
+    role: { readsOnly?: boolean },
+    use: (url: string) => Promise<void>,
+  ) => {
+    const aws = await awsDoor({ prod: cloud.url }, role);
+    const stack = await holdfast(['console', '--stack', 'prod', '--port', await freePort(), ...flags], {
+      AWS_ENDPOINT_URL: aws.url,
+      AWS_REGION: 'eu-west-1',
+      AWS_ACCESS_KEY_ID: 'of-the-test',
+      AWS_SECRET_ACCESS_KEY: 'of-the-test',
+    });
+    try {
+      await use(stack.url);
+    } finally {
+      await stack.stop();
+      await aws.close();
+    }
+  };
+
   it('shows a group of `holdfast up` whose instance is terminated', async () => {
     const page = await open(cloud.url);
     await page.waitForSelector('h1:has-text("Both groups are converged")');
@@ -72,16 +93,9 @@ describe.skipIf(!hasBrowser)('the console of a real control plane', () => {
   });
 
   it('is served by `holdfast console --stack` only with its key, and without fault injection', async () => {
-    const aws = await awsDoor({ prod: cloud.url });
-    const stack = await holdfast(['console', '--stack', 'prod', '--port', await freePort()], {
-      AWS_ENDPOINT_URL: aws.url,
-      AWS_REGION: 'eu-west-1',
-      AWS_ACCESS_KEY_ID: 'of-the-test',
-      AWS_SECRET_ACCESS_KEY: 'of-the-test',
-    });
-    try {
-      expect((await fetch(new URL('/', stack.url))).status).toBe(401);
-      const page = await open(stack.url);
+    await withStack([], {}, async (url) => {
+      expect((await fetch(new URL('/', url))).status).toBe(401);
+      const page = await open(url);
       await page.waitForSelector('.target:has-text("stack prod on AWS in eu-west-1")');
       expect(page.url()).not.toContain('key=');
       await page.click('.band:has-text("managers")');
@@ -95,10 +109,47 @@ describe.skipIf(!hasBrowser)('the console of a real control plane', () => {
       expect(await axeViolations(page)).toEqual([]);
       expect(errors).toEqual([]);
       await page.close();
-    } finally {
-      await stack.stop();
-      await aws.close();
-    }
+    });
+  });
+
+  it('keeps its key in a cookie that scripts cannot read, and refuses another browser', async () => {
+    await withStack([], {}, async (url) => {
+      const page = await open(url);
+      await page.waitForSelector('.band');
+      expect(await page.context().cookies()).toMatchObject([{ httpOnly: true, sameSite: 'Strict' }]);
+      expect(await page.evaluate('document.cookie')).toBe('');
+      await page.click('.band:has-text("workers")');
+      await page.reload();
+      await page.waitForSelector('h1:text-is("workers")');
+      const other = await browser.newPage();
+      for (const path of ['/', '/?key=wrong', '/console/stream'])
+        expect((await other.goto(new URL(path, url).href))?.status()).toBe(401);
+      await Promise.all([page.close(), other.close()]);
+    });
+  });
+
+  it.each([
+    ['--read-only', ['--read-only'], {}],
+    ['a role that may only read', [], { readsOnly: true }],
+  ])('shows plans and links to EC2, and changes nothing, with %s', async (_, flags, role) => {
+    await withStack(flags, role, async (url) => {
+      const page = await open(url);
+      await page.waitForSelector('.bar .chip:text-is("read-only")');
+      await page.click('.band:has-text("workers")');
+      await page.click('button.cell');
+      const instance = await page.textContent('.instance h2');
+      expect(await page.getAttribute('a:has-text("EC2 console")', 'href')).toContain(instance);
+      const enabled = await page.locator('.group-main button.button:enabled').allTextContents();
+      expect(enabled.filter((label) => label.endsWith('…'))).toEqual(['Edit spec…']);
+      await page.click('text=Edit spec…');
+      await page.waitForSelector('.plan-word:text-is("changes nothing")');
+      const spec = await page.inputValue('dialog textarea');
+      await page.fill('dialog textarea', spec.replace('"Size": 4', '"Size": 5'));
+      await page.click('dialog button:text-is("Plan")');
+      await page.waitForSelector('.plan-word:text-is("changes 1 group")');
+      expect(await page.isDisabled('dialog button:text-is("Commit")')).toBe(true);
+      await page.close();
+    });
   });
 
   it('finds a group by tag or instance, shows whole names, and names a refused file once', async () => {

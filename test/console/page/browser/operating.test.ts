@@ -56,7 +56,6 @@ describe.skipIf(!hasBrowser)('the page, used by an operator', () => {
     expect(await axeViolations(page)).toEqual([]);
     await page.keyboard.press('Enter');
     await page.waitForSelector('.note:has-text("at most a week")');
-    await page.click('text=Protect…');
     expect(await page.getByLabel('Reason').inputValue()).toBe('<b>report</b>');
     expect(server().actions).toEqual([
       { kind: 'set-aside', group: 'web', instance, as: 'protected', reason: '<b>report</b>', for: '400h' },
@@ -70,7 +69,7 @@ describe.skipIf(!hasBrowser)('the page, used by an operator', () => {
     const plan = { group: 'web', plan: 'Replacing 1 instance', changed: true, destroys: 0, warnings };
     server().answer(() => ({ ok: true, result: { kind: 'plans', plans: [plan] } }));
     await page.click('.instance .buttons button:has-text("Replace")');
-    expect(await page.textContent('dialog')).toContain('Warning: it has the last known copy');
+    expect(await page.textContent('dialog')).toContain('Replacing 1 instanceit has the last known copy');
     expect(server().actions).toMatchObject([{ kind: 'replace', pretend: true }]);
   });
 

@@ -24,10 +24,10 @@ describe.skipIf(!hasBrowser)('previews of changes', () => {
     await page.fill('dialog input', 'web');
     await doIt.click();
     await page.waitForSelector('.note');
-    expect(server().actions.at(-1)).toEqual({ kind: 'rollback', group: 'web', confirm: true });
+    expect(server().actions.at(-1)).toEqual({ kind: 'rollback', group: 'web', basedOn: { web: 3 } });
   });
 
-  it('previews a new size before it scales, and keeps the input after Escape', async () => {
+  it('previews a new size before it scales, and forgets it after Escape', async () => {
     const page = await open('leader');
     server().answer((action) =>
       action.kind === 'scale' && action.pretend
@@ -45,10 +45,16 @@ describe.skipIf(!hasBrowser)('previews of changes', () => {
     await page.keyboard.press('Escape');
     expect(server().actions.every((action) => action.kind === 'scale' && action.pretend)).toBe(true);
     await page.click('text=Scale…');
-    expect(await page.inputValue('dialog input')).toBe('5');
+    expect(await page.inputValue('dialog input')).toBe('3');
+    await page.fill('dialog input', '5');
     await doIt.click();
     await page.waitForSelector('.note');
-    expect(server().actions.at(-1)).toEqual({ kind: 'scale', group: 'managers', size: 5 });
+    expect(server().actions.at(-1)).toEqual({
+      kind: 'scale',
+      group: 'managers',
+      size: 5,
+      basedOn: { managers: 3 },
+    });
   });
 
   it('keeps what was typed into a spec, a config and a filter after Escape', async () => {
@@ -103,7 +109,10 @@ describe.skipIf(!hasBrowser)('previews of changes', () => {
 
   it('plans a config before it commits it', async () => {
     const page = await open('fleet');
-    server().answer(() => plans(6));
+    const error = { code: 'ConfirmationNeeded', message: 'terminates 6 instances at once', issues: [] };
+    server().answer((action) =>
+      action.kind === 'commit' && !action.confirm ? { ok: false, error } : plans(6),
+    );
     await page.keyboard.press('p');
     await page.fill('textarea', '{"groups": {}}');
     await page.click('dialog button:text-is("Plan")');
@@ -112,11 +121,16 @@ describe.skipIf(!hasBrowser)('previews of changes', () => {
     expect(await page.textContent('dialog .diff-added')).toContain('2');
     expect(await axeViolations(page)).toEqual([]);
     await page.click('dialog button:text-is("Commit")');
-    await page.waitForSelector('text=beyond the budget');
+    await page.waitForSelector('dialog:has-text("Commit anyway?"):has-text("terminates 6 instances")');
     await page.fill('dialog input', 'web');
     await page.click('dialog button[type=submit]');
     await page.waitForSelector('.note');
-    expect(server().actions.at(-1)).toEqual({ kind: 'commit', text: '{"groups": {}}', confirm: true });
+    expect(server().actions.at(-1)).toEqual({
+      kind: 'commit',
+      text: '{"groups": {}}',
+      confirm: true,
+      basedOn: { web: 3 },
+    });
   });
 
   it('shows every error in a config with its position', async () => {

@@ -60,6 +60,10 @@ describe.skipIf(!hasBrowser)('the console of several stacks', () => {
       expect(await axeViolations(page)).toEqual([]);
       await page.click('dialog button:text-is("Commit")');
       await page.waitForFunction(() => document.querySelectorAll('button.cell.is-healthy').length === 5);
+      await page.click('text=Scale…');
+      await page.fill('dialog input', '6');
+      await page.click('dialog button[type=submit]');
+      await page.waitForSelector('.note.is-done:has-text("prod-us/workers")');
 
       await america.stop();
       await page.click('.rail-all');

@@ -5,7 +5,7 @@ import { STORIES } from '../support/stories.js';
 
 const DESK = { width: 1440, height: 900 };
 const LOOKS = [
-  { look: 'phone', colorScheme: 'dark', viewport: { width: 390, height: 800 } },
+  { look: 'phone', colorScheme: 'dark', viewport: { width: 360, height: 800 } },
   { look: 'dark', colorScheme: 'dark', viewport: DESK },
   { look: 'light', colorScheme: 'light', viewport: DESK },
 ] as const;

@@ -17,8 +17,11 @@ const stackXml = (
   <Outputs><member><OutputKey>GroupApiFunction</OutputKey><OutputValue>group-api-of-${name}</OutputValue></member></Outputs>
 </member></Stacks></DescribeStacksResult></DescribeStacksResponse>`;
 
-/** CloudFormation that knows every stack, and Lambda whose functions are the group APIs of local clouds, by their stack's name. */
-export const awsDoor = async (clouds: Readonly<Record<string, string>>): Promise<AwsDoor> => {
+/** CloudFormation that knows every stack, and Lambda whose functions are the group APIs of local clouds, by their stack's name. With `readsOnly`, the caller may invoke only the alias `read`. */
+export const awsDoor = async (
+  clouds: Readonly<Record<string, string>>,
+  { readsOnly = false } = {},
+): Promise<AwsDoor> => {
   const callers = new Map<string, string>();
   const server = createServer(async (request, response) => {
     const asked = await text(request);
@@ -31,6 +34,11 @@ export const awsDoor = async (clouds: Readonly<Record<string, string>>): Promise
     const [, key = '', region = ''] =
       /Credential=([^/]+)\/\d+\/([^/]+)/.exec(request.headers.authorization ?? '') ?? [];
     callers.set(stack, `${key} in ${region}`);
+    if (readsOnly && new URL(request.url ?? '', 'http://aws').searchParams.get('Qualifier') !== 'read') {
+      const denied = { 'content-type': 'application/json', 'x-amzn-errortype': 'AccessDeniedException' };
+      response.writeHead(403, denied).end('{"Message":"not authorized to perform: lambda:InvokeFunction"}');
+      return;
+    }
     if (request.headers['x-amz-invocation-type'] === 'DryRun') {
       response.writeHead(204).end();
       return;

@@ -17,7 +17,7 @@ export interface FixtureServer {
   readonly actions: Action[];
   play(scene: Scene): void;
   /** What the next actions are answered with. */
-  answer(how: (action: Action) => Answer): void;
+  answer(how: (action: Action) => Answer | Promise<Answer>): void;
   /** Tells every open page more. */
   tell(...messages: readonly Message[]): void;
   /** Streams that were opened since the scene began. */
@@ -33,7 +33,7 @@ const done = (): Answer => ({ ok: true, result: { kind: 'done', message: 'done' 
 /** A server of scenes that speaks the console's protocol, with the real one's headers. */
 export const startFixtureServer = async (directory: string): Promise<FixtureServer> => {
   let playing: Scene = { messages: () => [] };
-  let answering: (action: Action) => Answer = done;
+  let answering: (action: Action) => Answer | Promise<Answer> = done;
   let isBroken = false;
   let streamsOpened = 0;
   const actions: Action[] = [];
@@ -52,7 +52,11 @@ export const startFixtureServer = async (directory: string): Promise<FixtureServ
       streams.add(response);
       response.on('close', () => streams.delete(response));
       response.write('retry: 200\n\n');
-      write(response, playing.messages(url.searchParams.get('group') ?? undefined));
+      const groups = url.searchParams.getAll('group');
+      write(
+        response,
+        (groups.length === 0 ? [undefined] : groups).flatMap((it) => playing.messages(it)),
+      );
       return;
     }
     if (url.pathname === ACT_PATH) {
@@ -60,8 +64,9 @@ export const startFixtureServer = async (directory: string): Promise<FixtureServ
       for await (const part of request) parts.push(part as Buffer);
       const action = JSON.parse(Buffer.concat(parts).toString()) as Action;
       actions.push(action);
+      const answer = await answering(action);
       response.writeHead(200, { ...HEADERS, 'content-type': 'application/json' });
-      response.end(JSON.stringify(answering(action)));
+      response.end(JSON.stringify(answer));
       return;
     }
     const file = await pageFile(directory, url.pathname);

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -6,32 +7,47 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
 import { buildPage } from '../../../../bin/build/build-page.js';
-import type { Target } from '../../../../lib/cli/target/target.js';
+import type { Method, RpcRequest } from '../../../../lib/app/api-types.js';
+import { rpcTarget } from '../../../../lib/cli/target/rpc-target.js';
+import { LOCAL_URL } from '../../../../lib/cli/target/target.js';
 import { consoleSite } from '../../../../lib/console/console-site.js';
+import { cloudEndpoint } from '../../../../lib/local/cloud-endpoint.js';
+import { completed } from '../../../support/completed.js';
 import type { LocalPlane } from '../../../support/local-plane.js';
-import { aTarget } from '../../server/a-target.js';
 import { axeViolations, launch, shoot } from './browser.js';
 
-/** Opens the console of a control plane. Its calls and the test's move virtual time, so they take turns. At `Speed` 0 it asks no cluster. */
-export const openConsole = async (plane: LocalPlane, Speed = 0) => {
+/** Opens the console of a control plane. Its calls and the test's move virtual time, so they take turns. At `Speed` 0 it asks no cluster. `rewrite` sees the parameters of its calls. */
+export const openConsole = async (
+  plane: LocalPlane,
+  Speed = 0,
+  rewrite = (params: Record<string, unknown>): object => params,
+) => {
   let last: Promise<unknown> = Promise.resolve();
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
     const result = last.then(work, work);
     last = result;
     return result;
   };
-  const target: Target = {
-    ...aTarget({}),
-    call: (method, params) => inTurn(() => plane.api(method, params)),
-    cloud: () =>
-      inTurn(async () => ({ Now: plane.clock.now(), Speed, Faults: [], Zones: [], Instances: [] }) as never),
+  const cloud = cloudEndpoint(plane.cloud, plane.faults, plane.bucket, plane.machines);
+  const send = async (request: RpcRequest, to: 'rpc' | 'cloud'): Promise<unknown> => {
+    if (request.method === 'Cloud.Clock') return { result: { Now: plane.clock.now(), Speed } };
+    if (to === 'cloud') return completed(plane.clock, () => cloud(request));
+    return plane.api(request.method as Method, rewrite(Object(request.params))).then(
+      (result) => ({ result }),
+      (error: Error) => ({ error: JSON.parse(error.message) }),
+    );
   };
+  const target = rpcTarget(
+    { name: 'a target of the test', send: (request, to) => inTurn(() => send(request, to)) },
+    { clock: plane.clock, random: { id: randomUUID }, signal: new AbortController().signal },
+  );
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-page-'));
   await buildPage(directory);
   const site = consoleSite({
     target,
     where: 'local',
     stack: 'local',
+    selection: { choices: [{ kind: 'local', url: LOCAL_URL }], stacks: ['local'], io: { env: {} } },
     version: '0',
     page: async () => directory,
   });
@@ -56,7 +72,7 @@ export const openConsole = async (plane: LocalPlane, Speed = 0) => {
 
 /** The page fits a phone and a desk in both themes, and axe finds nothing. */
 export const checkLooks = async (page: Page, name: string) => {
-  for (const width of [390, 1440])
+  for (const width of [360, 1280])
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.setViewportSize({ width, height: 1300 });
       await page.emulateMedia({ colorScheme });

@@ -1,0 +1,16 @@
+import type { StateView } from '../app/api-types.js';
+import type { Problem } from './protocol.js';
+
+const EC2_COMMAND = /^aws ec2 (start|stop|terminate)-instances --instance-ids (.+)$/;
+
+/** The AWS CLI cannot reach the local cloud, so a step loses such a command there. It gets a button instead. `state` has the commands. */
+export const withCloudSteps = (problem: Problem, state: StateView): Problem => ({
+  ...problem,
+  next: problem.next.map((step) => {
+    const original = state.Problems.flatMap(({ Steps = [] }) => Steps).find(({ Does }) => Does === step.does);
+    const [, verb, ids = ''] = EC2_COMMAND.exec(original?.Command ?? '') ?? [];
+    const kind = (['start', 'stop', 'terminate'] as const).find((it) => it === verb);
+    if (step.command !== undefined || kind === undefined) return step;
+    return { ...step, inCloud: { kind, instances: ids.split(' ').filter((id) => id.startsWith('i-')) } };
+  }),
+});

@@ -1,0 +1,87 @@
+import type { GroupView, Result } from '../app/api-types.js';
+import type { Target } from '../cli/target/target.js';
+
+/** The result of a health check that the console has run, and its time. */
+export interface Check extends Result<'Flavor.Healthy'> {
+  readonly at: number;
+}
+
+export interface CheckOptions {
+  /** The real time, which paces the health checks of a cluster. */
+  readonly now: () => number;
+  /** The local cloud's clock is stopped, so no health check would finish. */
+  readonly isStanding: () => boolean;
+  /** The interval between two health checks of a cluster. */
+  readonly askClusterMs: number;
+  /** Called when the cluster has responded. */
+  readonly onAnswer: () => void;
+}
+
+/** A check that contradicts the control plane is repeated after this time at the latest. */
+const DOUBT_MS = 10_000;
+
+const storedQuorum = ({ State }: GroupView) => (State.NoQuorum || State.NoLeader ? 'lost' : 'kept');
+
+/** A check that no member answered contradicts nothing. */
+const contradicts = (check: Check | undefined, view: GroupView): boolean =>
+  ![storedQuorum(view), 'unknown'].includes(check?.Cluster?.Quorum ?? 'unknown');
+
+/** The findings of a check that the control plane does not have yet; empty if there are none. */
+const newsOf = (check: Check, view: GroupView): string =>
+  [
+    ...(contradicts(check, view) ? [check.Cluster?.Quorum] : []),
+    ...check.Instances.filter(
+      ({ ID, Health }) =>
+        Health === 'unhealthy' && view.Instances.some((it) => it.ID === ID && it.Health === 'healthy'),
+    ).map(({ ID }) => ID),
+  ].join(' ');
+
+/**
+ * Checks a group's cluster in the background, because nodes are slow, and wakes the group if a check has news.
+ * @returns a function that takes the latest view, and returns the last check unless the view has overtaken it.
+ */
+export const clusterChecks = (target: Target, id: string, options: CheckOptions) => {
+  let check: Check | undefined;
+  let latest: GroupView | undefined;
+  /** The revision whose members form no cluster. */
+  let without: number | undefined;
+  let isAsking = false;
+  let askedAt: number | undefined;
+  let reported = '';
+
+  const ask = async (before: GroupView, at: number): Promise<void> => {
+    const answer = { ...(await target.call('Flavor.Healthy', { ID: id })), at };
+    const view = latest ?? before;
+    if (answer.Cluster === undefined) without = before.Revision;
+    const isOvertaken = storedQuorum(view) !== storedQuorum(before) && contradicts(answer, view);
+    const hasFailed = answer.Cluster?.Quorum === 'unknown' && contradicts(check, view);
+    if (isOvertaken || hasFailed) return;
+    check = answer.Cluster && answer;
+    options.onAnswer();
+    const news = newsOf(answer, view);
+    if (news !== '' && news !== reported) await target.call('Group.DescribeGroup', { ID: id, Fresh: true });
+    reported = news;
+  };
+
+  return (view: GroupView, now: number): Check | undefined => {
+    if (latest !== undefined && storedQuorum(latest) !== storedQuorum(view)) {
+      if (contradicts(check, view)) check = undefined;
+      askedAt = undefined;
+    }
+    latest = view;
+    if (view.Watch !== 'watched') check = undefined;
+    const everyMs = Math.min(options.askClusterMs, contradicts(check, view) ? DOUBT_MS : Number.MAX_VALUE);
+    const isDue = askedAt === undefined || options.now() - askedAt >= everyMs;
+    if (isAsking || !isDue || without === view.Revision || options.isStanding() || view.Watch !== 'watched')
+      return check;
+    isAsking = true;
+    askedAt = options.now();
+    ask(view, now)
+      // A failed check changes nothing, and is repeated later.
+      .catch(() => undefined)
+      .finally(() => {
+        isAsking = false;
+      });
+    return check;
+  };
+};

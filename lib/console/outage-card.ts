@@ -1,0 +1,35 @@
+import type { GroupView } from '../app/api-types.js';
+import type { ProblemName } from '../core/problem/problem.js';
+import { firstOf } from '../core/text/first-of.js';
+import type { Bucket, Cell, Problem } from './protocol.js';
+
+const OUTAGES: readonly ProblemName[] = ['quorum lost', 'cluster down', 'cluster stopped'];
+
+/** These members have not caused the outage. */
+const UNAFFECTED: readonly Bucket[] = ['healthy', 'outdated', 'surplus', 'no-quorum', 'warm', 'later'];
+
+/** The card of a cluster without a quorum, until the control plane reports the outage with its own steps. */
+export const outageCard = (view: GroupView, cells: readonly Cell[]): readonly Problem[] => {
+  const { NoQuorum, Problems } = view.State;
+  if (!NoQuorum || Problems.some(({ Name }) => OUTAGES.some((it) => it === Name))) return [];
+  const failed = cells
+    .filter(({ bucket }) => !UNAFFECTED.includes(bucket))
+    .flatMap(({ instance, logicalId, reason }) => {
+      const name = instance ?? logicalId;
+      const isRepeated = !instance && cells.some((it) => it.instance && it.logicalId === logicalId);
+      return name === undefined || isRepeated ? [] : `${name} (${reason})`;
+    });
+  return [
+    {
+      level: 'blocked',
+      name: 'cluster down',
+      cause: failed.length === 0 ? 'its members have no quorum' : `no quorum without ${firstOf(failed, 5)}`,
+      next: [
+        {
+          wait: {},
+          does: 'an election or a returning member may restore the quorum. If the outage lasts, this card shows the steps',
+        },
+      ],
+    },
+  ];
+};

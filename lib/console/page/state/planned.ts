@@ -1,0 +1,82 @@
+import type { Action, Consent, PlanView } from '../../protocol.js';
+import { act, readVisibly, tellOutcome } from './act.js';
+import { ask, type Question } from './dialogs.js';
+import { tell, whilePending } from './notes.js';
+
+type Confirmable = Extract<Action, { kind: 'commit' | 'scale' | 'rollback' | 'restart' | 'replace' }>;
+
+interface Running extends Pick<Question, 'verb' | 'onCancel'> {
+  /** The plans that the user has seen. */
+  readonly plans: readonly PlanView[];
+  /** The user has typed the group's name already. */
+  readonly isTyped?: boolean;
+  /** Shows the current plan. */
+  readonly planAgain: () => unknown;
+  readonly onDone?: () => void;
+}
+
+const basedOnPlans = (plans: readonly PlanView[]): NonNullable<Consent['basedOn']> =>
+  Object.fromEntries(
+    plans.flatMap(({ group, basedOn }) => (basedOn === undefined ? [] : [[group, basedOn]])),
+  );
+
+/** The groups whose names confirm a question: those beyond their budget, or else the first that changes. */
+const namesToType = (plans: readonly PlanView[]): string => {
+  const heavy = plans.filter(({ destroys }) => destroys > 0);
+  const named = heavy.length > 0 ? heavy : plans.filter(({ changed }) => changed).slice(0, 1);
+  return named.map(({ group }) => group).join(' ');
+};
+
+/**
+ * Runs an action only as it was planned. A stale plan is replaced by the current one, and a question of the control plane is put
+ * to the user. @returns whether the action has run.
+ */
+export const runPlanned = async (action: Confirmable, running: Running): Promise<boolean> => {
+  const { plans, verb, isTyped, planAgain, onDone, onCancel } = running;
+  const answer = await whilePending(act({ ...action, basedOn: basedOnPlans(plans) }));
+  if (!answer.ok && answer.error.isStale) {
+    await planAgain();
+    tell('Nothing was done, because a group was changed after the plan was made. Review the new plan.', true);
+    return false;
+  }
+  if (!answer.ok && answer.error.code === 'ConfirmationNeeded' && !action.confirm) {
+    ask({
+      title: `${verb} anyway?`,
+      lines: [answer.error.message],
+      verb,
+      ...(!isTyped && { typed: namesToType(plans) }),
+      run: () => runPlanned({ ...action, confirm: true }, running),
+      onCancel,
+    });
+    return false;
+  }
+  if (answer.ok) onDone?.();
+  return tellOutcome(answer);
+};
+
+/** Shows the plan of an action, and runs it once the user has typed the group's name. */
+export const askPlanned = async (
+  action: Exclude<Confirmable, { kind: 'commit' }>,
+  question: Pick<Question, 'title' | 'lines' | 'verb'>,
+): Promise<void> => {
+  const result = await readVisibly({ ...action, pretend: true });
+  if (result === undefined) return;
+  const plans = result.kind === 'plans' ? result.plans : [];
+  const planAgain = () => askPlanned(action, question);
+  ask({
+    ...question,
+    plans,
+    typed: action.group,
+    run: () => runPlanned(action, { plans, verb: question.verb, isTyped: true, planAgain }),
+  });
+};
+
+export const askRollback = (group: string, revision?: number): Promise<void> =>
+  askPlanned(
+    { kind: 'rollback', group, ...(revision === undefined ? {} : { revision }) },
+    {
+      title: `Roll ${group} back${revision === undefined ? '' : ` to revision ${revision}`}?`,
+      lines: [],
+      verb: 'Roll back',
+    },
+  );

@@ -1,0 +1,93 @@
+import { STREAM_PATH } from '../../protocol.js';
+
+/**
+ * A browser opens at most six connections to a server, so all tabs share one stream. The tab that holds the lock `STREAM` reads
+ * it and passes it on. Each tab holds a lock that names its group, and the browser releases the locks of a tab that is closed.
+ */
+const STREAM = 'holdfast stream';
+const GROUP = 'holdfast group ';
+
+/** The delay before reconnecting after the server refused. The browser retries other failures by itself. */
+const AGAIN_MS = 3_000;
+
+/** How often the reading tab looks for groups that are no longer open. */
+const TIDY_MS = 15_000;
+
+/** An event of the stream that was opened at `openedAt`; without `data`, the stream has broken. */
+interface Relayed {
+  readonly openedAt: number;
+  readonly data?: string;
+}
+
+const openGroups = async (): Promise<string> => {
+  const { held = [] } = await navigator.locks.query();
+  const groups = held.flatMap(({ name }) => (name?.startsWith(GROUP) ? name.slice(GROUP.length) : []));
+  return String(new URLSearchParams([...new Set(groups)].sort().map((id) => ['group', id])));
+};
+
+const aborted = (signal: AbortSignal): Promise<unknown> =>
+  signal.aborted ? Promise.resolve() : new Promise((resolve) => signal.addEventListener('abort', resolve));
+
+/** Reads the stream for the groups of all tabs, until the signal. */
+const read = async (signal: AbortSignal, relay: (event: Relayed) => void): Promise<void> => {
+  let source: EventSource | undefined;
+  let again: ReturnType<typeof setTimeout> | undefined;
+  let query = await openGroups();
+  const open = () => {
+    source?.close();
+    if (signal.aborted) return;
+    const openedAt = Date.now();
+    source = new EventSource(`${STREAM_PATH}?${query}`);
+    source.onmessage = ({ data }) => relay({ openedAt, data: String(data) });
+    source.onerror = () => {
+      relay({ openedAt });
+      if (source?.readyState === EventSource.CLOSED) again = setTimeout(open, AGAIN_MS);
+    };
+  };
+  const tidy = setInterval(async () => {
+    const before = query;
+    query = await openGroups();
+    if (query !== before) open();
+  }, TIDY_MS);
+  open();
+  await aborted(signal);
+  clearInterval(tidy);
+  clearTimeout(again);
+  source?.close();
+};
+
+/**
+ * Takes the stream over, so that it begins again with the full state and has this tab's group. `hear` gets the data of each event,
+ * or `undefined` when the stream breaks. @returns the function that ends this.
+ */
+export const joinStream = (group: string | undefined, hear: (data?: string) => void): (() => void) => {
+  const left = new AbortController();
+  const tabs = new BroadcastChannel(STREAM);
+  let newest = Date.now();
+  // A suspended tab may still pass on events of a stream that was taken from it.
+  const receive = ({ openedAt, data }: Relayed) => {
+    if (openedAt < newest) return;
+    newest = openedAt;
+    hear(data);
+  };
+  tabs.onmessage = ({ data }) => receive(data);
+  const relay = (event: Relayed) => {
+    tabs.postMessage(event);
+    hear(event.data);
+  };
+  const takeTurns = async () => {
+    for (let steal = true; !left.signal.aborted; steal = false) {
+      const stolen = new AbortController();
+      const turn = () => read(AbortSignal.any([left.signal, stolen.signal]), relay);
+      await navigator.locks
+        .request(STREAM, steal ? { steal } : { signal: left.signal }, turn)
+        .catch(() => stolen.abort());
+    }
+  };
+  if (group === undefined) void takeTurns();
+  else void navigator.locks.request(`${GROUP}${group}`, { mode: 'shared' }, takeTurns);
+  return () => {
+    left.abort();
+    tabs.close();
+  };
+};

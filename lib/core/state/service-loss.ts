@@ -1,0 +1,39 @@
+import type { Instant } from '../base/ids.js';
+import { quorumOutage } from '../cluster/quorum-outage.js';
+import type { GroupRecord } from '../group/group-record.js';
+import type { GroupStatus } from '../group/group-status.js';
+import type { MemberCounts } from '../member/member-counts.js';
+import { firstOf } from '../text/first-of.js';
+
+interface Facts extends Pick<GroupRecord, 'watch' | 'status'> {
+  readonly declared: number;
+  readonly counts: MemberCounts;
+  readonly unobservedSince?: Instant | undefined;
+}
+
+/** What a group's clients have lost. It changes no condition and no alarm, because those wait for a loss that lasts. */
+export const serviceLoss = (facts: Facts): { readonly isDown: boolean; readonly lacksQuorum: boolean } => {
+  const { watch, status, counts, declared } = facts;
+  const isKnown = watch === 'watched' && (facts.unobservedSince ?? status.unobserved) === undefined;
+  if (!isKnown || declared === 0) return { isDown: false, lacksQuorum: false };
+  const isFirstBoot = status.outage !== undefined && !status.outage.hasServed;
+  return {
+    isDown: counts.healthy === 0 && status.outage?.hasServed === true,
+    lacksQuorum: !isFirstBoot && !status.leaderless && quorumOutage(facts) !== undefined,
+  };
+};
+
+/** Why the quorum is lost. The cluster's own reason is a survivor's, so the members that have failed come first. */
+export const quorumLossText = ({ quorumLost, quorumCause }: GroupStatus): string | undefined => {
+  if (quorumLost === undefined) return undefined;
+  const { kind, instances, unreached } = quorumCause ?? {};
+  const named = instances && firstOf(instances.split(' '), 5);
+  return [
+    kind === 'quorum-lost' && named && `no server answers on ${named}`,
+    kind === 'quorum-lost' && unreached && `no answer from ${unreached}`,
+    kind === 'majority-stopped' && named && `stopped: ${named}`,
+    quorumLost,
+  ]
+    .filter(Boolean)
+    .join('; ');
+};

@@ -1,0 +1,58 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
+import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
+
+let plane: LocalPlane;
+beforeEach(async () => {
+  plane = await startLocalPlane({ strict: false });
+});
+afterEach(() => plane.stop());
+
+const listed = async () => (await plane.api('Group.List', {})).Groups[0]?.State;
+
+describe('a group without a healthy member', () => {
+  it('is down only if it has served and wants members, and keeps its condition', async () => {
+    const flavor = { HealthCheck: { HTTP: { Port: 80 } } };
+    await plane.api('Group.CommitGroup', { Spec: cattle('web', 1, { flavor }) });
+    await plane.until('it converges', async () => {
+      const state = await listed();
+      expect(state?.Down).toBeUndefined();
+      return state?.Name === 'converged';
+    });
+    for (const { id } of plane.members('web')) plane.cloud.ec2.others.terminate(id);
+    await plane.clock.advance(10_000);
+    expect(await listed()).toMatchObject({ Down: true, Condition: 'progressing' });
+    await plane.api('Group.SetSize', { ID: 'web', Size: 0, Confirm: true });
+    expect((await listed())?.Down).toBeUndefined();
+  });
+});
+
+describe('a lost quorum', () => {
+  const Volumes = { data: { Mount: '/var/lib/etcd', Ebs: { VolumeSize: 20 } } };
+
+  it.each([
+    ['dead servers on volumes', 'kill', { Volumes }, 'no server answers on', true],
+    ['dead servers without volumes', 'kill', {}, 'no server answers on', false],
+    ['silent nodes', 'cutOff', { Volumes }, 'no answer from', false],
+  ] as const)(
+    'names %s, and offers their termination only if it loses nothing',
+    async (_, fault, instance, words, isOffered) => {
+      await plane.api('Group.CommitGroup', { Spec: pets('kv', PET_ADDRESSES, { plugin: 'etcd', instance }) });
+      await plane.until('it converges', async () => {
+        const state = await listed();
+        expect(state?.NoQuorum).toBeUndefined();
+        return state?.Name === 'converged';
+      });
+      const [, ...failed] = plane
+        .members('kv')
+        .map(({ id }) => id)
+        .sort();
+      for (const id of failed) plane.machines[fault](id);
+      await plane.until('the loss is reported', async () => (await listed())?.Name === 'quorum lost');
+      const { NoQuorum, Cause, Problems = [] } = (await listed()) ?? {};
+      expect([NoQuorum, Cause?.split(';')[0]]).toEqual([true, `${words} ${failed.join(', ')}`]);
+      const command = `aws ec2 terminate-instances --instance-ids ${failed.join(' ')}`;
+      expect(Problems[0]?.Steps.some(({ Command }) => Command === command)).toBe(isOffered);
+    },
+  );
+});
