@@ -5,7 +5,7 @@ import { postgresGroup } from '../support/postgres-group.js';
 import { pets } from '../support/scenario/scenario-specs.js';
 import { rolesIn, spreadLeaderGroup, staleFirst, untagVolume, volumeAt } from '../support/stale-members.js';
 import type { World } from '../support/world.js';
-import { fault, ID, type Stories, start } from './story.js';
+import { fault, ID, refusing, type Stories, start } from './story.js';
 
 const group = spreadLeaderGroup(ID);
 
@@ -136,11 +136,35 @@ export const DATA_STORIES: Stories<DataCause> = {
     staysConverged: true,
     steps: ['wait', `group destroy-instance ${ID}`],
   },
-  'pet-replaced': {
+  'snapshot-failing': {
+    group: pets(ID, ['a']),
+    begin: async (world, [member]) => {
+      await world.advance(180);
+      const snapshots = refusing(world, 'CreateSnapshots', 'SnapshotLimitExceeded');
+      await world.commit(pets(ID, ['a'], { run: { ImageId: 'ami-0def' } }));
+      await world.advance(600);
+      expect(world.members(ID)).toMatchObject([{ id: member }]);
+      return { account: { snapshots } };
+    },
+    shows: /a snapshot has to complete first.*SnapshotLimitExceeded/,
+    steps: ['account snapshots'],
+  },
+  'pet-emptied': {
     group: pets(ID, ['a']),
     begin: async (world, [member]) => {
       world.others.shutDown(member);
       await world.advance(900);
+      return { leaves: 'pet-replaced' };
+    },
+    shows: /its disks are in snap-/,
+    isNotice: true,
+    steps: ['account data', 'wait'],
+  },
+  'pet-replaced': {
+    group: pets(ID, ['a']),
+    begin: async (world, [member]) => {
+      world.others.shutDown(member);
+      await world.advance(5_400);
       return {};
     },
     shows: /terminated i-\w+ \(a\) at .* its successor lacks its data/,

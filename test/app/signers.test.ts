@@ -267,6 +267,8 @@ const LET_IN = {
   'Group.Thaw': 'rights',
   'Group.OverrideBreaker': 'rights',
   'Volume.Forget': 'rights',
+  'Volume.Snapshot': 'rights',
+  'Volume.Restore': 'rights',
   'Flavor.Recover': 'rights',
   'Flavor.Restore': 'rights',
   'Flavor.Retire': 'rights',

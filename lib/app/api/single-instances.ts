@@ -83,7 +83,8 @@ export const provision = async (
     const request = renderedBare(runtime, group, params.Properties);
     const refusal = profileRefusal(runtime.team, request);
     if (refusal !== undefined) throw refusal;
-    requireOwnSnapshots(
+    await requireOwnSnapshots(
+      runtime,
       runtime.team,
       keyValues({ Instance: { Properties: { RunInstancesInput: request } } }),
     );

@@ -1,7 +1,6 @@
-import type { GroupRecord } from '../../core/group/group-record.js';
 import type { VolumeDescription } from '../../core/volumes/volume.js';
 import type { Runtime } from '../runtime.js';
-import { placeOfVolume } from '../views/volume-views.js';
+import { petVolumeBeside } from '../views/volume-roles.js';
 import type { Adoption } from './adoption.js';
 import type { Draft } from './draft-revision.js';
 import { isOfAnother } from './explain/explain-namesakes.js';
@@ -10,7 +9,7 @@ import { isOfAnother } from './explain/explain-namesakes.js';
 export interface GroupVolumes {
   /** The volumes of this control plane, or of none. */
   readonly ours: readonly VolumeDescription[];
-  /** `ours`, without the copies of volumes on record. */
+  /** `ours`, without copies and the volumes that a restore has replaced. */
   readonly kept: readonly VolumeDescription[];
   /** The volumes of other control planes. */
   readonly theirs: readonly VolumeDescription[];
@@ -32,13 +31,7 @@ export const readGroupVolumes = async (
   const ours = tagged.filter((it) => !isOfAnother(it, stack));
   return {
     ours,
-    kept: ours.filter((it) => !isCopy(it, record)),
+    kept: ours.filter((it) => petVolumeBeside(it, ours, record?.volumes ?? []) === undefined),
     theirs: tagged.filter((it) => isOfAnother(it, stack)),
   };
-};
-
-/** Another volume is on record for the place that its tags name, as after a snapshot was restored with its tags. */
-const isCopy = (volume: VolumeDescription, record: GroupRecord | undefined): boolean => {
-  const { slot, name } = placeOfVolume(volume);
-  return (record?.volumes ?? []).some((it) => it.slot === slot && it.name === name && it.id !== volume.id);
 };

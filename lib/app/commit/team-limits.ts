@@ -81,7 +81,7 @@ export const requireOwnRevision = async (runtime: Runtime, commit: TeamCommit): 
     const refusal = launchRefusal(runtime, team, revision);
     if (refusal !== undefined) throw refusal;
   }
-  requireOwnSnapshots(team, introduced);
+  await requireOwnSnapshots(runtime, team, introduced);
   const joined = introduced.filter(({ kind }) => kind === 'cluster member').map(({ value }) => String(value));
   if (joined.length > 0) await requireOwnAddresses(runtime, team, revision.spec.id, joined);
   const acting = differing.find(actsOnRunning);

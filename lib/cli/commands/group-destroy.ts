@@ -12,6 +12,7 @@ import { warningLines } from '../render/plan.js';
 import { storedIfReadable } from '../spec-change.js';
 import type { Target } from '../target/target.js';
 import { keptText } from './volume.js';
+import { keptSnapshotsText } from './volume-snapshots.js';
 
 export const destroy: Command = {
   name: 'destroy',
@@ -43,6 +44,7 @@ export const destroy: Command = {
     });
     const ended: Ended[] = [];
     const kept: VolumeView[] = [];
+    const snapshots: string[] = [];
     for (const ID of ids) {
       const view = views?.get(ID);
       const answer = await target.call('Group.Destroy', {
@@ -57,6 +59,7 @@ export const destroy: Command = {
         ...(answer.Retained && { retained: answer.Retained }),
       });
       kept.push(...(answer.Volumes ?? []));
+      if (answer.MayHaveSnapshots) snapshots.push(...(await keptSnapshotsText(context, target, ID)));
     }
     const [only] = ended;
     return {
@@ -64,6 +67,7 @@ export const destroy: Command = {
         ...ended.map((group) => endText(group, isPretended)),
         ...warningLines(warnings, context),
         ...keptText(kept, context),
+        ...snapshots,
       ].join('\n'),
       json: {
         ...(only !== undefined && ended.length === 1 ? only : { groups: ended }),

@@ -1,10 +1,14 @@
 import type { VolumeView } from '../../app/api-types.js';
+import type { Instant } from '../../core/base/ids.js';
 import type { Context } from '../command.js';
 import { renderTable } from './table.js';
+import { agoText } from './time.js';
 
 const price = (dollars: number): string => `$${dollars.toFixed(2)}`;
 
-const stateCell = ({ Used, State, CopyOf }: VolumeView) => {
+const stateCell = ({ Used, State, CopyOf, ReplacedBy, Restoring }: VolumeView) => {
+  if (Restoring) return 'restoring';
+  if (ReplacedBy !== undefined) return 'replaced';
   if (CopyOf !== undefined) return 'copy';
   return Used && State !== 'missing' ? State : { text: Used ? State : 'unused', style: 'bad' as const };
 };
@@ -16,8 +20,10 @@ const ONLY_COPY =
 export const volumeListText = (
   volumes: readonly VolumeView[],
   look: Pick<Context, 'paint' | 'width'>,
+  now?: Instant,
 ): string => {
   if (volumes.length === 0) return 'no volumes';
+  const hasSnapshots = now !== undefined && volumes.some(({ SnapshotAt }) => SnapshotAt !== undefined);
   const columns = [
     { header: 'VOLUME' },
     { header: 'GROUP' },
@@ -27,6 +33,7 @@ export const volumeListText = (
     { header: 'A MONTH', align: 'right' as const },
     { header: 'STATE' },
     { header: 'INSTANCE' },
+    ...(hasSnapshots ? [{ header: 'SNAPSHOT' }] : []),
   ];
   const rows = volumes.map((volume) => ({
     cells: [
@@ -38,11 +45,13 @@ export const volumeListText = (
       volume.MonthlyUSD === undefined ? '' : price(volume.MonthlyUSD),
       stateCell(volume),
       volume.Instance ?? '',
+      ...(hasSnapshots ? [volume.SnapshotAt ? `${agoText(volume.SnapshotAt, now)} old` : ''] : []),
     ],
     notes: [
       ...(volume.CopyOf === undefined
         ? []
         : [`has the tags of ${volume.CopyOf}, which is on record; this copy is not used`]),
+      ...(volume.ReplacedBy === undefined ? [] : [`its pet has ${volume.ReplacedBy} instead`]),
       ...(volume.Delete === undefined ? [] : [volume.Delete]),
     ],
   }));

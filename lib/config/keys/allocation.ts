@@ -19,7 +19,7 @@ export const sizeSchema = z.int({ error: SIZE }).min(0, { error: SIZE }).max(MAX
 export const MAX_PETS = 1_000;
 
 /** A logical ID must be readable, and valid as an EC2 tag value. */
-const LOGICAL_ID = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/;
+export const LOGICAL_ID = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/;
 
 export const allocation = z.strictObject({
   Size: sizeSchema

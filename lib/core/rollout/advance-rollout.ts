@@ -70,7 +70,12 @@ const advance = (before: Rollout, input: AdvanceInput): Advanced => {
   const { spec, group, now, observed } = input;
   const isFrozen = freezeInForce(group, now) !== undefined;
   const closed = before.opportunistic ? undefined : closedWindow(observed.window, now);
-  const timed = withoutImposedWaits(before, isFrozen || closed !== undefined, instantOf(now));
+  const awaitsSnapshot = group.status.waits?.some(({ reason }) => reason === 'snapshot') === true;
+  const timed = withoutImposedWaits(
+    before,
+    isFrozen || closed !== undefined || awaitsSnapshot,
+    instantOf(now),
+  );
   const failing = countFailures(timed, judged(timed, input), group, isFrozen, input.revision);
   const counted = withProgress(isFrozen || closed ? failing : withLaunchCheck(failing, input), input);
   const trouble = troubleOf(counted, spec, observed, now);

@@ -6,7 +6,7 @@ import type { Rollout } from '../rollout.js';
 const OUTAGE_MS = 300_000;
 
 /**
- * Stops a rollout's clock while a freeze or a closed window holds it, and afterwards moves its deadline by that time. An outage of
+ * Stops a rollout's clock while a freeze, a closed window or a snapshot holds it, and afterwards moves its deadline by that time. An outage of
  * the control plane moves it too (docs/internals/protocol/rollouts.md#deadlines).
  */
 export const withoutImposedWaits = (rollout: Rollout, isHeldNow: boolean, now: Instant): Rollout => {

@@ -1,6 +1,7 @@
 /** The entries of `Abandon`. Each names data that a commit gives up (docs/internals/protocol/rollouts.md#edits-that-leave-data-behind). */
 
 import type { Backup } from '../cluster/backup.js';
+import type { SnapshotPolicy } from '../volumes/snapshots.js';
 import type { DeclaredVolume } from '../volumes/volume.js';
 import type { Revision } from './group-spec.js';
 
@@ -25,6 +26,9 @@ export const filesEntry = (mount: string): string => `${FILES_UNDER}${mount}`;
 export const backupsEntry = ({ keep, baseSeconds, everySeconds }: Backup): string =>
   keep === undefined ? 'all backups' : `${keep} backups every ${(baseSeconds ?? everySeconds) / 60}m`;
 
+export const snapshotsEntry = ({ keep, everySeconds }: SnapshotPolicy): string =>
+  `${keep} snapshots every ${everySeconds / 60}m`;
+
 /** A majority quorum has no entry, because every member has all of its data. */
 export const quorumEntry = ({ quorum }: Pick<Revision, 'quorum'>): string | undefined => {
   if (quorum?.leader) return 'quorum leader';
@@ -44,11 +48,12 @@ export const volumeHolding = (
 export const prematureEntries = (
   revision: Pick<Revision, 'spec' | 'volumes' | 'quorum'>,
 ): readonly string[] => {
-  const { abandon = [], allocation, backup } = revision.spec;
+  const { abandon = [], allocation, backup, snapshots } = revision.spec;
   const declared = new Set([
     ...(revision.volumes ?? []).flatMap((it) => [volumeEntry(it), volumeEntry({ name: it.name })]),
     ...(allocation.kind === 'logicalIds' ? allocation.logicalIds.map(petEntry) : []),
     backup && backupsEntry(backup),
+    snapshots && snapshotsEntry(snapshots),
     quorumEntry(revision),
   ]);
   const showsFiles = (path: string) => (volumeHolding(revision, path)?.mount ?? path) !== path;

@@ -20,7 +20,7 @@ export const EC2_ONLY_KEYS: Readonly<Record<string, Ec2Only>> = {
   Ephemeral: { lacks: 'way to report that an instance shut itself down', applies: (value) => value === true },
   Refresh: { lacks: 'image aliases' },
   ImagesFrom: { lacks: 'image aliases' },
-  Backup: { lacks: 'instance role that may write to S3' },
+  Backup: { lacks: 'EBS volumes, and no instance role that may write to S3' },
   'Hooks.BeforeEnd.OnFailure': {
     lacks: 'support for retained instances',
     applies: (value) => value === 'retain',
@@ -41,6 +41,7 @@ export const EC2_ONLY_KEYS: Readonly<Record<string, Ec2Only>> = {
 /** Commands that need EC2. */
 export const EC2_ONLY_COMMANDS = {
   'group detach': { lacks: 'method to remove tags' },
+  'volume snapshot': { lacks: 'EBS volumes' },
   'flavor restore': { lacks: 'instance role that may read S3' },
 } as const satisfies Readonly<Record<string, Ec2Only>>;
 

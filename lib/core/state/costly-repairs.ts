@@ -22,14 +22,19 @@ interface Facts {
 
 export const MAX_REPAIRED_PETS = 5;
 const SHOWN_MS = 24 * 3_600_000;
+const ALARMING_MS = 3_600_000;
 const MOST_NAMED = 5;
 
 const iso = (at: Instant): string => new Date(at).toISOString();
 
 /** A quorum has copies of a running member's data. A stopped member may be in a user's hands. */
-const costsData = ({ quorum, volumes }: Revision, { member, outdated, finished }: Classified): boolean =>
+const costsData = (
+  { quorum, volumes, spec }: Revision,
+  { member, outdated, finished }: Classified,
+): boolean =>
   quorum === undefined
     ? !finished &&
+      !spec.declinesSnapshots &&
       (volumes === undefined ||
         (outdated && (member.disks === undefined || member.disks.volumes?.length === 0)))
     : isOff(member.state);
@@ -73,7 +78,7 @@ export const repairPending = (facts: Facts, now: Instant): Problem | undefined =
     .slice(0, MOST_NAMED);
   return {
     name: 'repair pending',
-    why: `repair terminates ${firstOf(times, MOST_NAMED)}${isHeld ? ', but not while the breaker is open' : ''}; unless ${second ? 'they recover, their' : 'it recovers, its'} data outside Volumes is lost`,
+    why: `repair terminates ${firstOf(times, MOST_NAMED)}${isHeld ? ', but not while the breaker is open' : ''}; unless ${second ? 'they recover, their' : 'it recovers, its'} data outside Volumes ${revision.quorum === undefined && revision.spec.snapshots ? 'is left only in a snapshot' : 'is lost'}`,
     ...(second === undefined && { instance: first.member.id }),
     cause: { kind: 'repair-pending', ...(stopped.length > 0 && { instances: stopped.join(' ') }) },
   };
@@ -88,7 +93,10 @@ export const withRepairedPets = (
   if (ended.size === 0 || facts.revision.quorum !== undefined) return {};
   const added = awaitingRepair(facts, now)
     .filter(({ member, pastGrace }) => pastGrace && ended.has(member.id))
-    .map(({ member }): RepairedPet => ({ id: member.id, name: memberName(member) }));
+    .map(({ member }): RepairedPet => {
+      const snapshots = member.snapshots?.good?.ids.join(', ');
+      return { id: member.id, name: memberName(member), ...(snapshots && { snapshots }) };
+    });
   if (added.length === 0) return {};
   const { status } = facts.group;
   const earlier = (status.repairedPets ?? []).filter(({ id }) => !ended.has(id));
@@ -108,20 +116,34 @@ export const repairedPetsAfter = (
   return repairedPets.length === 0 || group.watch !== 'watched' ? {} : { repairedPets };
 };
 
+/** Until when `pet replaced` raises the alarm. A pet without snapshots raises none, because no key could silence it. */
+export const replacedAlarmEnd = (
+  { repairedPets = [] }: Pick<StatusReport, 'repairedPets'>,
+  now: Instant,
+): Instant | undefined =>
+  repairedPets
+    .flatMap(({ at = now, snapshots }) => (snapshots ? at + ALARMING_MS : []))
+    .find((end) => now < end);
+
 /** Time alone ends this notice, so it needs no pass. */
 export const petsReplaced = ({ repairedPets = [] }: StatusReport, now: Instant): readonly Problem[] => {
   const shown = repairedPets.filter(({ at = now }) => now < at + SHOWN_MS);
   const [last, other] = shown;
   if (last === undefined) return [];
-  const texts = shown.map(({ name, at }) =>
-    at === undefined ? `is terminating ${name}` : `terminated ${name} at ${iso(at)}`,
+  const texts = shown.map(
+    ({ name, at, snapshots }) =>
+      `${at === undefined ? `is terminating ${name}` : `terminated ${name} at ${iso(at)}`}${snapshots ? ` (its disks are in ${snapshots})` : ''}`,
   );
+  const alarmEndsAt = replacedAlarmEnd({ repairedPets }, now);
   const more = shown.length === MAX_REPAIRED_PETS ? ' (the events have any earlier ones)' : '';
   return [
     {
       name: 'pet replaced',
       why: `repair ${texts.join(', ')}${more}; without Volumes, ${other ? 'their successors lack their' : 'its successor lacks its'} data`,
-      cause: { kind: 'pet-replaced', ...(last.at !== undefined && { retryAt: last.at + SHOWN_MS }) },
+      cause:
+        alarmEndsAt !== undefined
+          ? { kind: 'pet-emptied', retryAt: alarmEndsAt }
+          : { kind: 'pet-replaced', ...(last.at !== undefined && { retryAt: last.at + SHOWN_MS }) },
     },
   ];
 };

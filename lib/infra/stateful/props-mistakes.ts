@@ -37,7 +37,8 @@ export const backupInfos = (props: StatefulGroupProps, groupId: string): Readonl
   return software.facts.plugin !== 'postgres' ||
     backupBucket ||
     snapshotRetention ||
-    properties?.Backup ||
+    properties?.Backup?.Bucket ||
+    properties?.Backup?.Snapshots ||
     isDrill
     ? {}
     : {

@@ -197,6 +197,15 @@ export type FaultRule = Limits &
         readonly state?: 'deleted' | 'error';
       }
     | {
+        /** Sets of snapshots that are started meanwhile end in `error`. */
+        readonly kind: 'snapshot-fails';
+      }
+    | {
+        /** Sets of snapshots that are started meanwhile are pending for `ms`. */
+        readonly kind: 'slow-snapshot';
+        readonly ms: number;
+      }
+    | {
         /** Commands to nodes never arrive, by `chance` (0 to 1, default 1). */
         readonly kind: 'command-lost';
         readonly chance?: number;
@@ -305,6 +314,8 @@ const SHAPES: Readonly<Record<FaultKind, Shape>> = {
   'slow-address-release': { ms: duration },
   'slow-volume-release': { ms: duration },
   'attach-sticks': {},
+  'snapshot-fails': {},
+  'slow-snapshot': { ms: duration },
   'volume-fails': { state: { is: 'word', of: ['deleted', 'error'], required: false } },
   'command-lost': { chance: number(0, 1, false, false) },
   'command-late': { ms: duration, chance: number(0, 1, false, false) },

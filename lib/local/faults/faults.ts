@@ -63,6 +63,9 @@ export interface Faults {
   volumeReleaseMs(): number | undefined;
   /** Whether an attachment never completes. */
   attachSticks(): boolean;
+  /** Whether a new set of snapshots ends in `error`, and how long it is pending instead of the usual time. */
+  snapshotFails(): boolean;
+  snapshotMs(): number | undefined;
   /** The state in which a new volume ends, if it fails. */
   volumeFails(): 'deleted' | 'error' | undefined;
   /** Whether a command to a node gets lost on its way. */
@@ -100,6 +103,8 @@ export const noFaults = (): Faults => ({
   addressReleaseMs: () => undefined,
   volumeReleaseMs: () => undefined,
   attachSticks: () => false,
+  snapshotFails: () => false,
+  snapshotMs: () => undefined,
   volumeFails: () => undefined,
   commandLost: () => false,
   commandDelayMs: () => 0,
@@ -281,6 +286,8 @@ export function scriptedFaults(
     addressReleaseMs: () => use('slow-address-release')?.ms,
     volumeReleaseMs: () => use('slow-volume-release')?.ms,
     attachSticks: () => use('attach-sticks') !== undefined,
+    snapshotFails: () => use('snapshot-fails') !== undefined,
+    snapshotMs: () => use('slow-snapshot')?.ms,
     volumeFails: () => {
       const rule = use('volume-fails');
       return rule && (rule.state ?? 'deleted');

@@ -242,6 +242,8 @@ const lists = (claims: Claims, terminations: number) => {
       at,
       by: { ...by, name: hash(0) },
     })),
+    restores: [],
+    setRequests: [],
     aside: many(aside ? MOST_ASIDE : 0, (n) => ({
       instance: instance(n),
       as: 'protected',

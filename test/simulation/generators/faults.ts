@@ -111,8 +111,10 @@ export const faultsOf = (luck: Dice, temper: readonly FaultRule['kind'][]): read
     }
     case 'slow-address-release':
       return [{ kind, ms: luck.from(5, 90) * 1000, times }];
+    case 'slow-snapshot':
     case 'slow-volume-release':
       return [{ kind, ms: luck.from(5, 600) * 1000, times }];
+    case 'snapshot-fails':
     case 'attach-sticks':
     case 'volume-fails':
       return [{ kind, times: 1 }];

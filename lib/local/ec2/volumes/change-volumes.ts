@@ -13,6 +13,7 @@ import { named } from '../filter-instances.js';
 import { truth } from '../instance-item.js';
 import { checkedTags } from '../tag-rules.js';
 import { describedVolume } from './describe-volumes.js';
+import { snapshotState } from './snapshots.js';
 import { type VolumeItem, volumeAsOf, volumeTruth } from './volume-item.js';
 import { volumeShape } from './volume-shape.js';
 
@@ -58,6 +59,10 @@ export const createVolume =
     const parameters = canonical({ ...input, ClientToken: undefined });
     const earlier = token === undefined ? undefined : context.tokens().repeated(token, TOKENS, parameters);
     if (earlier) return repeated(context, earlier.reservation);
+    if (snapshot !== undefined && volumes.isDeletedSnapshot(snapshot))
+      throw notFound('InvalidSnapshot.NotFound', 'snapshot', [snapshot]);
+    if (source !== undefined && snapshotState(source, clock.now()) !== 'completed')
+      throw refusal('IncorrectState', `Snapshot is in invalid state - ${snapshotState(source, clock.now())}`);
     const facts = {
       id: context.newId('vol'),
       sequence: context.nextSequence(),

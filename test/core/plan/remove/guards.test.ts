@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { instanceId } from '../../../../lib/core/base/ids.js';
+import { instanceId, logicalId } from '../../../../lib/core/base/ids.js';
 import type { ClusterView } from '../../../../lib/core/cluster/cluster.js';
 import type { GroupRecord } from '../../../../lib/core/group/group-record.js';
 import type { Observation } from '../../../../lib/core/group/observation.js';
@@ -36,6 +36,7 @@ interface Case {
   readonly reason?: WaitReason;
   readonly declared?: Declared;
   readonly hooks?: GroupSpec['hooks'];
+  readonly snapshots?: GroupSpec['snapshots'];
   readonly members?: readonly InstanceRecord[];
   readonly group?: Partial<GroupRecord>;
   readonly observed?: Partial<Observation>;
@@ -65,13 +66,24 @@ const list = (...reached: boolean[]): ClusterView => ({
   })),
 });
 
-const planned = ({ declared = LOOSE, hooks, members = MEMBERS, group, observed }: Case, now = NOON) => {
+const planned = (
+  { declared = LOOSE, hooks, snapshots, members = MEMBERS, group, observed }: Case,
+  now = NOON,
+) => {
   const revision = revisionOf(declared);
-  const spec = { ...revision.spec, hooks };
+  const spec = { ...revision.spec, hooks, snapshots };
   return planGroup(groupOf(group), { ...revision, spec }, { members, foreign: [], ...observed }, now);
 };
 
 const CASES: Readonly<Record<Guard, Case>> = {
+  restore: {
+    members: [advised({ logicalId: logicalId('a') }), ...OTHERS],
+    group: { restores: [{ slot: logicalId('a'), parts: [] }] },
+  },
+  snapshot: {
+    snapshots: { everySeconds: 3_600, keep: 1 },
+    members: [advised({ snapshots: { since: at, losesData: true } }), ...OTHERS],
+  },
   protection: { group: { aside: [{ instance, as: 'protected', reason: 'job', at, until }] } },
   zone: {
     declared: { pools: ZONES.slice(0, 1) },

@@ -1,0 +1,76 @@
+import type { Instant } from '../../core/base/ids.js';
+import { freezeInForce } from '../../core/group/freeze.js';
+import type { GroupRecord } from '../../core/group/group-record.js';
+import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
+import { isHeld } from '../../core/rollout.js';
+import type { Revision } from '../../core/spec/group-spec.js';
+import { poolsForSlot } from '../../core/spec/pools.js';
+import { restoreOf } from '../../core/volumes/pet-restore.js';
+import type { ChosenRestore, RestoreSource } from '../../core/volumes/restore-sources.js';
+import { iso } from './iso.js';
+
+interface PlanFacts {
+  readonly record: GroupRecord;
+  readonly revision: Revision;
+  readonly members: readonly InstanceRecord[];
+  readonly now: Instant;
+}
+
+/** The lines that a user confirms: the data that returns, the data that is left behind, and the software that will open it. */
+export const restorePlan = (chosen: ChosenRestore, facts: PlanFacts): readonly string[] => {
+  const { slot, sources, replaced, unchanged } = chosen;
+  const { record, revision, members, now } = facts;
+  const open = restoreOf(record, slot);
+  if (sources.length === 0)
+    return [
+      open === undefined
+        ? `${slot} has these volumes already`
+        : `The restore of ${slot} is cancelled, and it keeps its volumes${open.isReady ? '. Its instance may still be replaced' : ''}`,
+    ];
+  const instance = members.find((it) => it.logicalId === slot && isPresent(it));
+  const edit = missingEdit(chosen, revision);
+  return [
+    ...sources.map((source) => sourceLine(source, chosen)),
+    ...unchanged.map(({ name }) => `The volume "${name}" keeps its present data`),
+    replaced.length > 0 &&
+      `The present data stays on ${replaced.map(({ id }) => id).join(', ')}, billed until you delete ${replaced.length === 1 ? 'it' : 'them'}`,
+    open && `This replaces the open restore from ${open.parts.map(({ from }) => from).join(', ')}`,
+    instance &&
+      `${instance.id} is terminated ${freezeInForce(record, now) ? 'at the thaw' : 'at once'}, also if it is protected or outside a maintenance window`,
+    edit === undefined ? revisionLine(facts) : `${slot} has no instance until you commit this edit: ${edit}`,
+  ].filter((line) => typeof line === 'string');
+};
+
+const sourceLine = (source: RestoreSource, { slot, zone }: ChosenRestore): string => {
+  const { id, owner, declared } = source;
+  const place = `${declared.mount} of ${slot}`;
+  if ('volume' in source) return `${place} gets the data of the volume ${id}`;
+  const whose = owner === slot || owner === '' ? '' : ` of ${owner}`;
+  return `${place} returns to the data${whose} of ${iso(source.at)} (${id}), on a new volume of ${source.sizeGib} GiB in ${zone}`;
+};
+
+/** Newer software may damage the restored data as it did the present data. */
+const revisionLine = ({ record: { id, revision, history, rollout, steady } }: PlanFacts): string => {
+  if (isHeld(rollout) && steady !== undefined && steady.number !== revision)
+    return `The rollout of revision ${revision} is not running, so that revision or ${steady.number} starts on the restored data: finish it or roll it back first`;
+  const committed = history.find(({ number }) => number === revision);
+  const since = committed === undefined ? '' : `, committed at ${iso(committed.at)},`;
+  const advice =
+    history.length > 1 ? `. After a bad release, roll back first: holdfast group rollback ${id}` : '';
+  return `Revision ${revision}${since} starts on the restored data${advice}`;
+};
+
+/** The edit without which the restored pet cannot be launched; `undefined` if the document needs none. */
+export const missingEdit = ({ slot, zone }: ChosenRestore, revision: Revision): string | undefined => {
+  const { allocation } = revision.spec;
+  const isDeclared = allocation.kind === 'logicalIds' && allocation.logicalIds.includes(slot);
+  const hasSubnet = poolsForSlot(slot, revision).some((it) => (it.zone ?? zone) === zone);
+  const edits = [
+    !isDeclared && `declare ${slot} in Allocation.LogicalIDs`,
+    !hasSubnet &&
+      (revision.interfaces === undefined
+        ? `add a subnet of ${slot} in ${zone} to Instance.Properties.Subnets`
+        : `give ${slot} a network interface in ${zone} in Instance.Properties.NetworkInterfaceIds`),
+  ].filter(Boolean);
+  return edits.length === 0 ? undefined : edits.join(', and ');
+};

@@ -1,0 +1,93 @@
+import { contentHash } from '../../core/base/content-hash.js';
+import { RefusedError } from '../../core/base/errors.js';
+import { groupId, logicalId } from '../../core/base/ids.js';
+import { OBSERVING } from '../../core/group/freeze.js';
+import type { GroupRecord } from '../../core/group/group-record.js';
+import { requireEc2 } from '../../core/spec/ec2-only.js';
+import { firstOf } from '../../core/text/first-of.js';
+import { canSnapshot, SET_REQUEST_MS } from '../../core/volumes/snapshot-schedule.js';
+import { setName, snapshotSets } from '../../core/volumes/snapshots.js';
+import type { Params, Result } from '../api-types.js';
+import { loadRevision } from '../load-revision.js';
+import type { Runtime } from '../runtime.js';
+import { unlessDamaged } from '../unless-damaged.js';
+import { setView } from '../views/snapshot-views.js';
+import { command } from './command.js';
+import { watchedGroup } from './require-group.js';
+
+/** Lists a group's sets, newest first. The tags find them, so the group need not exist any more. */
+export const listSnapshots = async (
+  runtime: Runtime,
+  { ID, Set: name }: Params<'Volume.Snapshots'>,
+): Promise<Result<'Volume.Snapshots'>> => {
+  const id = groupId(ID);
+  const listed = await (name === undefined
+    ? runtime.snapshots.ofGroup(id)
+    : runtime.snapshots.ofSets(id, { name }));
+  const record = await unlessDamaged(runtime.store.read(id));
+  const Refused = record && name !== undefined ? await refusalsOf(runtime, record, name) : [];
+  return {
+    ID,
+    Sets: snapshotSets(listed)
+      .map((set) => setView(set, record?.volumes ?? []))
+      .reverse(),
+    ...(Refused.length > 0 && { Refused }),
+  };
+};
+
+const refusalsOf = async ({ store }: Runtime, { id, setRequests }: GroupRecord, name: string) => {
+  const request = setRequests?.find(({ set }) => set === name);
+  return (await store.instances(id)).flatMap(({ logicalId: LogicalID = '', snapshots: { manual } = {} }) =>
+    manual?.failure !== undefined && manual.at === request?.at ? { LogicalID, Reason: manual.failure } : [],
+  );
+};
+
+/** A pass serves a request within seconds, so only a script's loop fills the list. */
+const MAX_REQUESTS = 10;
+
+/** Asks the reconciler, which alone may create snapshots, for a manual set of one pet or of each. */
+export const requestSnapshot = (
+  runtime: Runtime,
+  { ID, Pet, RequestId }: Params<'Volume.Snapshot'>,
+): Promise<Result<'Volume.Snapshot'>> =>
+  command(runtime, {
+    requestId: RequestId,
+    read: () => watchedGroup(runtime, ID),
+    decide: async (record) => {
+      if (runtime.observes) throw new RefusedError(`${OBSERVING.reason}: deploy it without observeOnly`);
+      const { spec } = await loadRevision(runtime, record);
+      requireEc2(spec, 'volume snapshot');
+      if (spec.allocation.kind === 'size')
+        throw new RefusedError(`group "${ID}" has no pets: snapshots need Allocation.LogicalIDs`);
+      const members = (await runtime.store.instances(record.id)).filter(canSnapshot);
+      const running = [...new Set(members.map(({ logicalId = '' }) => logicalId))].sort();
+      const Pets = running.filter((it) => it === (Pet ?? it));
+      if (Pets.length === 0) {
+        const others = running.length === 0 ? '' : `; these have one: ${firstOf(running, 10)}`;
+        const who = Pet === undefined ? `no pet of group "${ID}" has an` : `"${Pet}" of group "${ID}" has no`;
+        throw new RefusedError(`${who} instance to take a snapshot of${others}`);
+      }
+      const now = runtime.clock.now();
+      const earlier = record.setRequests ?? [];
+      const open = earlier.filter(
+        ({ at, slot }) =>
+          now < at + SET_REQUEST_MS &&
+          members.some(
+            ({ logicalId: own, launchedAt, snapshots }) =>
+              own === (slot ?? own) && launchedAt <= at && (snapshots?.manual?.at ?? 0) < at,
+          ),
+      );
+      if (open.length >= MAX_REQUESTS)
+        throw new RefusedError(
+          `${open.length} snapshots of group "${ID}" have yet to start: try again in a minute`,
+        );
+      const at = Math.max(now, (earlier.at(-1)?.at ?? 0) + 1);
+      const set = setName('manual', contentHash([ID, at]).slice(0, 12));
+      // A served request stays for a while, so that its command can still learn of a refusal.
+      const kept = earlier.filter((it, index) => open.includes(it) || index >= earlier.length - MAX_REQUESTS);
+      return {
+        change: { setRequests: [...kept, { set, at, ...(Pet !== undefined && { slot: logicalId(Pet) }) }] },
+        answer: { ID, Set: set, Pets: Pets.length },
+      };
+    },
+  });

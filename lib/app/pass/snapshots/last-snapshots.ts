@@ -1,0 +1,46 @@
+import type { InstanceId } from '../../../core/base/ids.js';
+import { canSnapshot } from '../../../core/volumes/snapshot-schedule.js';
+import { hasTimeFor, type PassState, publishEvent } from '../pass-state.js';
+import { markSnapshots, requestSet, SNAPSHOT_CALL_MS, saveSnapshots } from './member-sets.js';
+
+/** EC2 can refuse a termination for days, while the member keeps writing. */
+const RETAKEN_AFTER_MS = 3_600_000;
+
+/**
+ * Tries one set of each member, and waits for none. After a throttle or a timeout the others get none, so that costs one call's time.
+ * @param reserveMs the time that the terminations need.
+ * @returns the members that may be terminated now. The next pass has time for the others.
+ */
+export const afterLastSnapshots = async (
+  state: PassState,
+  ids: readonly InstanceId[],
+  reserveMs: number,
+): Promise<readonly InstanceId[]> => {
+  if (ids.length === 0) return ids;
+  await markSnapshots(state);
+  const now = state.runtime.clock.now();
+  const members = state.records.filter((it) => {
+    const { since, lastAt = 0 } = it.snapshots ?? {};
+    return since !== undefined && now - lastAt >= RETAKEN_AFTER_MS && canSnapshot(it) && ids.includes(it.id);
+  });
+  let unavailable: Awaited<ReturnType<typeof requestSet>> | undefined;
+  for (const [index, member] of members.entries()) {
+    if (unavailable === undefined && !hasTimeFor(state, SNAPSHOT_CALL_MS + reserveMs)) {
+      state.retryAt = now;
+      const later = new Set(members.slice(index).map(({ id }) => id));
+      return ids.filter((id) => !later.has(id));
+    }
+    const answer = unavailable ?? (await requestSet(state, member, 'replacement'));
+    if (answer.kind === 'later') unavailable = answer;
+    await saveSnapshots(state, member.id, { lastAt: state.runtime.clock.now() });
+    const [event, outcome] =
+      answer.kind === 'taken'
+        ? (['snapshot.taken', answer.ids.join(', ')] as const)
+        : (['snapshot.failed', answer.reason] as const);
+    await publishEvent(state, event, `last set of ${member.logicalId} before its termination: ${outcome}`, {
+      instance: member.id,
+      what: `last-${member.id}`,
+    });
+  }
+  return ids;
+};

@@ -1,0 +1,154 @@
+/** Steps 2, 4 and 5 of a restore. Each follows from the record and one read (docs/internals/protocol/snapshots.md#restores). */
+
+import { freezeInForce } from '../../../core/group/freeze.js';
+import { NO_BACKOFF } from '../../../core/group/group-record.js';
+import { isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
+import { ORDER_TAG, RESTORED_TAG } from '../../../core/member/tags.js';
+import { freeLetters } from '../../../core/volumes/device-letters.js';
+import { type PetRestore, type RestorePart, rankAbove, rankOf } from '../../../core/volumes/pet-restore.js';
+import { claimsOf, type VolumeDescription, type VolumeRecord } from '../../../core/volumes/volume.js';
+import { hasTimeFor, type PassState, publishEvent, saveGroup } from '../pass-state.js';
+
+const CALL_MS = 15_000;
+/** No event reports that a volume is available. */
+const LOOK_MS = 3_000;
+/** A restore whose volumes are not available within this time ends, so that repairs go on. */
+const LONGEST_WAIT_MS = 2 * OLDEST_READ_MS;
+
+/** Takes each open restore one step further, and tags the volumes of those that are closed. */
+export const restorePets = async (state: PassState): Promise<void> => {
+  const { group, runtime } = state;
+  const { restores = [] } = group;
+  if (freezeInForce(group, runtime.clock.now())) {
+    if (restores.some(({ since }) => since !== undefined))
+      await saveGroup(state, { restores: restores.map(({ slot, parts }) => ({ slot, parts })) }, true);
+  } else if (group.watch === 'watched')
+    for (const restore of restores) if (hasTimeFor(state, CALL_MS)) await advance(state, restore);
+  await rankVolumes(state);
+};
+
+const saveRestore = (state: PassState, { slot }: PetRestore, next: PetRestore | undefined, more = {}) => {
+  const restores = (state.group.restores ?? []).flatMap((it) => (it.slot === slot ? (next ?? []) : it));
+  return saveGroup(state, { ...more, restores: restores.length > 0 ? restores : undefined }, true);
+};
+
+const advance = async (state: PassState, restore: PetRestore): Promise<void> => {
+  const { slot, parts, isReady } = restore;
+  const now = state.runtime.clock.now();
+  const found: PartState[] = [];
+  for (const part of parts) found.push(await stateOfPart(state, part));
+  const missing = found.flatMap((it) => ('why' in it ? it : []));
+  const isOverdue = now - (restore.since ?? now) > LONGEST_WAIT_MS;
+  const failed = missing.find(({ isFinal }) => isFinal || isOverdue);
+  if (failed !== undefined) {
+    await saveRestore(state, restore, undefined);
+    const sources = parts.map(({ from }) => from).join(', ');
+    const why = `the restore of ${slot} from ${sources} has ended, and its volumes stay as they were: ${failed.why}`;
+    await publishEvent(state, 'volume.failed', why, { what: `restore-${slot}-${now}` });
+    return;
+  }
+  if (missing.length > 0) {
+    if (restore.since === undefined) await saveRestore(state, restore, { ...restore, since: now });
+    state.retryAt = now + Math.max(LOOK_MS, (now - (restore.since ?? now)) / 4);
+    return;
+  }
+  const { group, records } = state;
+  const isLaunching = group.orders.some((it) => it.kind === 'launch' && it.slot === slot);
+  if (!isLaunching && !records.some((it) => it.logicalId === slot && isPresent(it)))
+    return exchange(
+      state,
+      restore,
+      found.flatMap((it) => ('volume' in it ? it : [])),
+    );
+  if (!isReady || restore.since !== undefined)
+    await saveRestore(state, restore, { slot, parts, isReady: true });
+};
+
+interface ReadyPart {
+  readonly name: string;
+  readonly volume: VolumeDescription;
+}
+
+/** The available volume of a part, or why there is none. */
+type PartState = ReadyPart | { readonly why: string; readonly isFinal?: boolean };
+
+const stateOfPart = async (state: PassState, part: RestorePart): Promise<PartState> => {
+  const { runtime, group, volumes = [] } = state;
+  const described = (volume: VolumeDescription): PartState =>
+    volume.state === 'available'
+      ? { name: part.name, volume }
+      : {
+          why: `${volume.id} is in the state ${volume.state}`,
+          isFinal: volume.state !== 'creating' && volume.state !== 'in-use',
+        };
+  const seen = volumes.find(({ id, tags }) =>
+    'volume' in part ? id === part.volume : tags[ORDER_TAG] === part.token,
+  );
+  if (seen !== undefined) return described(seen);
+  if ('volume' in part) return { why: `${part.volume} has lost its tags or no longer exists` };
+  const request = await runtime.store.launch(group.id, part.request);
+  if (request === undefined) return { why: 'its stored request is gone', isFinal: true };
+  if (!hasTimeFor(state, CALL_MS)) return { why: 'no pass had time to create its volumes' };
+  const answer = await runtime.volumes.create(part.token, request);
+  if (answer.kind === 'made') return described(answer.volume);
+  return answer.isSpent
+    ? { why: 'EC2 deleted the new volume, as it does if Holdfast cannot use its KMS key', isFinal: true }
+    : { why: answer.reason, isFinal: answer.kind === 'refused' };
+};
+
+/** One write exchanges the records, closes the restore and clears the back-off, which the damaged data may have caused. */
+const exchange = async (
+  state: PassState,
+  restore: PetRestore,
+  ready: readonly ReadyPart[],
+): Promise<void> => {
+  const { group, revision, runtime } = state;
+  const { slot, parts } = restore;
+  const at = runtime.clock.now();
+  const isReplaced = (it: VolumeRecord) => it.slot === slot && ready.some(({ name }) => name === it.name);
+  const replaced = (group.volumes ?? []).filter(isReplaced);
+  const volumes = (group.volumes ?? []).filter((it) => !isReplaced(it));
+  for (const { name, volume } of ready) {
+    const own = [...replaced, ...volumes.filter((it) => it.slot === slot)];
+    const [free = 'p'] = freeLetters(own, revision.volumes ?? []);
+    const letter = replaced.find((it) => it.name === name)?.letter ?? free;
+    volumes.push({ id: volume.id, slot, name, zone: volume.zone, letter, at, unranked: true });
+  }
+  await saveRestore(state, restore, undefined, { volumes, backoff: NO_BACKOFF });
+  const ids = ready.map(({ volume }) => volume.id).join(', ');
+  const sources = parts.flatMap((it) => ('token' in it ? it.from : [])).join(', ');
+  const before = replaced.map(({ id }) => id).join(', ');
+  const text = `${slot} has ${ids}${sources && ` from ${sources}`}${before && `, in place of ${before}`}`;
+  await publishEvent(state, 'volume.restored', text, { what: `restore-${slot}-${at}` });
+};
+
+/** One call tags all volumes of a pet. With two, the loss of the table between them would mix restored and replaced volumes. */
+const rankVolumes = async (state: PassState): Promise<void> => {
+  const unranked = (state.group.volumes ?? []).filter((it) => it.unranked);
+  for (const slot of new Set(unranked.map((it) => it.slot))) {
+    const own = unranked.filter((it) => it.slot === slot);
+    if (!hasTimeFor(state, CALL_MS)) return;
+    const claims = own.map(({ id, name }) => {
+      const all = claimsOf(state.volumes ?? [], slot, name);
+      return { seen: all.find((it) => it.id === id), namesakes: all.filter((it) => it.id !== id) };
+    });
+    const rank = rankAbove(
+      claims.flatMap(({ namesakes }) => namesakes),
+      Math.max(...own.map(({ at }) => at)),
+    );
+    const ids = own.map(({ id }) => id);
+    const { kind } = await state.runtime.instances.changeTags(ids, {
+      kind: 'set',
+      tags: { [RESTORED_TAG]: String(rank) },
+    });
+    // The return to volumes whose successors were never tagged needs no tag, so it works while EC2 refuses tags.
+    const isAbove = claims.every(
+      ({ seen, namesakes }) => seen && namesakes.every((it) => rankOf(it) < rankOf(seen)),
+    );
+    if (kind !== 'done' && !(kind === 'refused' && isAbove)) continue;
+    const volumes = state.group.volumes?.map((it) =>
+      ids.includes(it.id) ? { ...it, unranked: undefined } : it,
+    );
+    await saveGroup(state, { volumes }, false);
+  }
+};

@@ -1,0 +1,29 @@
+import type { Instant } from '../../../core/base/ids.js';
+import type { GroupStatus } from '../../../core/group/group-status.js';
+import { LOGICAL_ID_TAG } from '../../../core/member/tags.js';
+import { canSnapshot, snapshotsLateAt } from '../../../core/volumes/snapshot-schedule.js';
+import type { PassState } from '../pass-state.js';
+import { snapshotPolicy } from './member-sets.js';
+
+/** Adds the pet whose snapshots are late first to the status of a group's other backups. The sweep raises the alarm by it. */
+export const withSnapshotStatus = (
+  state: PassState,
+  backups: Pick<GroupStatus, 'backupLateAt'>,
+): Pick<GroupStatus, 'backupLateAt' | 'snapshots'> => {
+  const { group, records, listed, revision } = state;
+  const hasPets =
+    revision.spec.allocation.kind !== 'size' || listed.some(({ tags }) => LOGICAL_ID_TAG in tags);
+  if (!hasPets) return backups;
+  const policy = group.watch === 'watched' ? snapshotPolicy(state) : undefined;
+  const [first] = records
+    .filter(canSnapshot)
+    .flatMap(({ logicalId = '', snapshots = {} }) => {
+      const lateAt: Instant | undefined = policy && snapshotsLateAt(policy, snapshots);
+      return lateAt === undefined ? [] : { lateAt, pet: logicalId, why: snapshots.failure };
+    })
+    .sort((a, b) => a.lateAt - b.lateAt);
+  if (first === undefined || first.lateAt >= (backups.backupLateAt ?? Number.POSITIVE_INFINITY))
+    return { ...backups, snapshots: {} };
+  const { lateAt, pet, why } = first;
+  return { backupLateAt: lateAt, snapshots: { pet, ...(why && { why }) } };
+};

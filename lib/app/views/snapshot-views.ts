@@ -1,0 +1,107 @@
+import type { GroupRecord } from '../../core/group/group-record.js';
+import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
+import { VOLUME_TAG } from '../../core/member/tags.js';
+import type { GroupSpec } from '../../core/spec/group-spec.js';
+import type { TakenSet } from '../../core/volumes/snapshot-schedule.js';
+import type { SetReason, SnapshotSet, SnapshotState } from '../../core/volumes/snapshots.js';
+import type { VolumeRecord } from '../../core/volumes/volume.js';
+import { iso } from '../api/iso.js';
+
+/** The snapshots that were taken of a pet's disks at one moment. */
+export interface SnapshotSetView {
+  /** Such as `scheduled/4f2a9c01b7de`; absent if Holdfast did not take the snapshot. */
+  readonly Set?: string;
+  readonly LogicalID: string;
+  readonly Time: string;
+  /** `other`: Holdfast did not take it, and never deletes it. */
+  readonly Reason: SetReason | 'other';
+  readonly State: SnapshotState;
+  readonly Snapshots: readonly {
+    readonly ID: string;
+    /** The volume that it was taken of. */
+    readonly Volume: string;
+    /** Its name in `Volumes`. Any other disk cannot be restored in place. */
+    readonly Name?: string;
+    readonly SizeGiB: number;
+  }[];
+}
+
+/** A group's schedule of snapshots, and how far its pets have followed it. */
+export interface SnapshotsView {
+  readonly EverySeconds: number;
+  readonly Keep: number;
+  /** The time of the newest completed set. With several pets, it is that of the pet whose set is the oldest. */
+  readonly Newest?: string;
+  /** The number of pets with an instance, and without a completed set. */
+  readonly Lacking?: number;
+  /** Why the last set of a pet has failed. */
+  readonly Failure?: string;
+}
+
+/** A restore that is not finished. */
+export interface PetRestoreView {
+  readonly LogicalID: string;
+  readonly Step: 'creating volumes' | 'terminating the instance' | 'tagging volumes';
+}
+
+export const setView = (
+  { name, reason, slot, at, state, snapshots }: SnapshotSet,
+  recorded: readonly VolumeRecord[],
+): SnapshotSetView => ({
+  ...(name && { Set: name }),
+  LogicalID: slot,
+  Time: iso(at),
+  Reason: reason ?? 'other',
+  State: state,
+  Snapshots: snapshots
+    .map(({ id, volume, sizeGib, tags }) => {
+      const Name = tags[VOLUME_TAG] ?? recorded.find((it) => it.id === volume)?.name;
+      return { ID: id, Volume: volume, ...(Name && { Name }), SizeGiB: sizeGib };
+    })
+    .sort((a, b) => (a.Name ?? '~').localeCompare(b.Name ?? '~')),
+});
+
+/** The newest completed set among these members. A terminated member's record stays until its successor has a set. */
+export const newestSet = (members: readonly InstanceRecord[]): TakenSet | undefined =>
+  members.flatMap(({ snapshots }) => snapshots?.good ?? []).sort((a, b) => b.at - a.at)[0];
+
+export const snapshotViews = (
+  { snapshots: policy }: GroupSpec,
+  { watch, restores = [], volumes = [] }: GroupRecord,
+  members: readonly InstanceRecord[],
+): { readonly Snapshots?: SnapshotsView; readonly Restores?: readonly PetRestoreView[] } => {
+  const Restores = [
+    ...restores.map(
+      ({ slot, isReady }): PetRestoreView => ({
+        LogicalID: slot,
+        Step: isReady ? 'terminating the instance' : 'creating volumes',
+      }),
+    ),
+    ...[...new Set(volumes.flatMap(({ slot, unranked }) => (unranked ? slot : [])))].map(
+      (slot): PetRestoreView => ({ LogicalID: slot, Step: 'tagging volumes' }),
+    ),
+  ];
+  return {
+    ...(policy &&
+      watch === 'watched' && {
+        Snapshots: { EverySeconds: policy.everySeconds, Keep: policy.keep, ...progressOf(members) },
+      }),
+    ...(Restores.length > 0 && { Restores }),
+  };
+};
+
+const progressOf = (
+  members: readonly InstanceRecord[],
+): Pick<SnapshotsView, 'Newest' | 'Lacking' | 'Failure'> => {
+  const present = members.filter(isPresent);
+  const newest = [...new Set(present.map(({ logicalId }) => logicalId))].map(
+    (slot) => newestSet(members.filter(({ logicalId }) => logicalId === slot))?.at,
+  );
+  const times = newest.filter((at) => at !== undefined);
+  const failing = present.find(({ snapshots }) => snapshots?.failure !== undefined);
+  return {
+    ...(times.length > 0 && { Newest: iso(Math.min(...times)) }),
+    ...(times.length < newest.length && { Lacking: newest.length - times.length }),
+    ...(failing && { Failure: `${failing.logicalId}: ${failing.snapshots?.failure}` }),
+  };
+};

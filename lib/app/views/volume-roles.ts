@@ -1,0 +1,45 @@
+/** Tells a pet's volume from the others that have its tags. */
+
+import type { VolumeId } from '../../core/base/ids.js';
+import { logicalId } from '../../core/base/ids.js';
+import type { GroupRecord } from '../../core/group/group-record.js';
+import { ORDER_TAG } from '../../core/member/tags.js';
+import { highestClaims, rankOf } from '../../core/volumes/pet-restore.js';
+import { claimsOf, type VolumeDescription, type VolumeRecord } from '../../core/volumes/volume.js';
+import type { VolumeView } from '../api-types.js';
+import { placeOfVolume } from './volume-views.js';
+
+/** The pet's volume in this one's place, by record or else by rank; `undefined` unless that is another. @param all the volumes of its group. */
+export const petVolumeBeside = (
+  volume: VolumeDescription,
+  all: readonly VolumeDescription[],
+  recorded: readonly VolumeRecord[],
+): VolumeId | undefined => {
+  const { slot, name } = placeOfVolume(volume);
+  const own = recorded.find((it) => it.slot === slot && it.name === name);
+  if (own !== undefined) return own.id === volume.id ? undefined : own.id;
+  const [highest] = highestClaims(claimsOf(all, logicalId(slot), name));
+  return highest !== undefined && rankOf(highest) > rankOf(volume) ? highest.id : undefined;
+};
+
+/** What a volume is to its pet. One that a restore has created in vain counts as replaced. */
+export const roleView = (
+  volume: VolumeDescription,
+  all: readonly VolumeDescription[],
+  { volumes = [], restores = [] }: Pick<GroupRecord, 'volumes' | 'restores'>,
+): Pick<VolumeView, 'CopyOf' | 'ReplacedBy' | 'IsNext' | 'Restoring'> => {
+  const { id, tags } = volume;
+  const parts = restores.flatMap((it) => it.parts);
+  if (parts.some((it) => ('volume' in it ? it.volume === id : it.token === tags[ORDER_TAG])))
+    return { Restoring: true };
+  const other = petVolumeBeside(volume, all, volumes);
+  if (other === undefined) return {};
+  const rank = rankOf(all.find((it) => it.id === other) ?? volume);
+  const isRestored = rank !== rankOf(volume) || volumes.some((it) => it.id === other && it.unranked);
+  const { slot, name } = placeOfVolume(volume);
+  const rest = claimsOf(all, logicalId(slot), name).filter((it) => it.id !== other);
+  return {
+    ...(isRestored ? { ReplacedBy: other } : { CopyOf: other }),
+    ...(highestClaims(rest).includes(volume) && { IsNext: true }),
+  };
+};

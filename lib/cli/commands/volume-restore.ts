@@ -1,0 +1,117 @@
+import type { Result } from '../../app/api-types.js';
+import { camelFields } from '../camel.js';
+import type { Command, Context } from '../command.js';
+import { confirm } from '../confirm.js';
+import { Failure } from '../failure.js';
+import { planningAgain } from '../plan-again.js';
+import { pollUntil } from '../poll-until.js';
+import { reasonsText } from '../render/group.js';
+import type { Target } from '../target/target.js';
+import { TIMEOUT, timeoutOf } from './group-wait.js';
+
+type Restore = Result<'Volume.Restore'>;
+
+export const restore: Command = {
+  name: 'restore',
+  summary: 'give a pet the data of a snapshot, or of volumes that it had before',
+  words: [
+    { name: 'ID', help: 'the group' },
+    {
+      name: 'SOURCE',
+      help: "a snapshot, which brings its set, or a volume; the pet's own volumes cancel a restore",
+      several: true,
+    },
+  ],
+  flags: [
+    {
+      flags: '--only',
+      help: "restore only the named sources, and leave the pet's other volumes as they are",
+    },
+    { flags: '--zone <zone>', help: 'restore in another availability zone' },
+    { flags: '--pet <logical-id>', help: 'give the data to another logical ID' },
+    { flags: '-y, --yes', help: 'skip confirmation' },
+    { ...TIMEOUT, help: 'wait this long for a healthy pet', fallback: '30m' },
+  ],
+  examples: [
+    'holdfast volume restore db snap-0abc',
+    'holdfast volume restore db snap-0abc --zone eu-west-1b',
+  ],
+  exits: { 4: 'timed out' },
+  run: planningAgain(async (context, given) => {
+    const [ID = '', ...From] = given.words;
+    const [Zone, Pet, timeout] = [given.text('zone'), given.text('pet'), timeoutOf(given)];
+    const target = await context.targetToChange();
+    const request = {
+      ID,
+      From,
+      ...(Zone && { Zone }),
+      ...(Pet && { Pet }),
+      ...(given.flag('only') && { Only: true }),
+    };
+    const plan = given.flag('yes')
+      ? undefined
+      : await target.call('Volume.Restore', { ...request, Pretend: true });
+    if (plan !== undefined) await confirm(context, plan.Plan.join('. '));
+    const RequestId = context.world.random.id();
+    const begun = await target.call('Volume.Restore', {
+      ...request,
+      ...(plan && { BasedOn: plan.BasedOn }),
+      RequestId,
+    });
+    const { BasedOn: _, ...shown } = begun;
+    const undo =
+      begun.Replaces.length > 0 &&
+      `holdfast volume restore ${ID} ${begun.Replaces.join(' ')}${begun.Only ? ' --only' : ''}`;
+    const json = camelFields({ ...shown, ...(undo && { Undo: undo }) });
+    if (begun.Names.length === 0) return { text: begun.Plan.join('\n'), json };
+    // A user who interrupts the wait needs these lines too.
+    const said = [...(plan === undefined ? begun.Plan : []), ...(undo ? [`To undo this: ${undo}`] : [])];
+    if (begun.Frozen)
+      return {
+        text: [...said, `The restore of ${begun.Pet} begins when you thaw the group`].join('\n'),
+        json,
+      };
+    if (!context.json && said.length > 0) context.emit({ text: said.join('\n'), json });
+    await waitForPet(context, target, { ...begun, ID }, timeout);
+    const text =
+      begun.Edit === undefined
+        ? `Restored ${begun.Pet}, which is healthy`
+        : `Restored the volumes of ${begun.Pet}. It has no instance until you commit this edit: ${begun.Edit}`;
+    return { text, json };
+  }),
+};
+
+/** Waits until the pet is healthy on its restored volumes, or only for those volumes if its document needs an edit. */
+const waitForPet = (context: Context, target: Target, begun: Restore, timeout: number): Promise<object> => {
+  const { ID, Pet, Edit } = begun;
+  let isExchanged = false;
+  return pollUntil(context, { timeout, unfinished: `the restore of ${Pet} has not ended` }, async () => {
+    const group = await target.call('Group.DescribeGroup', { ID });
+    const open = group.Restores?.find(({ LogicalID }) => LogicalID === Pet);
+    const reasons = group.Reasons.length === 0 ? '' : `; ${reasonsText(group)}`;
+    if (open !== undefined) return `${Pet}: ${open.Step}${reasons}`;
+    if (!isExchanged) await requireExchanged(target, begun);
+    const isHealthy = group.Instances.some((it) => it.LogicalID === Pet && it.Bucket === 'healthy');
+    isExchanged = true;
+    return isHealthy || Edit !== undefined
+      ? group
+      : `${Pet} has its restored volumes, and is not healthy yet${reasons}`;
+  });
+};
+
+/** @throws {Failure} if the restore has ended, and the pet still has the volumes that it was to replace. */
+const requireExchanged = async (target: Target, { ID, Pet, Names, Replaces }: Restore): Promise<void> => {
+  const { Volumes } = await target.call('Volume.List', { ID });
+  const own = Volumes.filter(
+    (it) => it.LogicalID === Pet && !(it.ReplacedBy ?? it.CopyOf) && !Replaces.includes(it.ID),
+  );
+  if (Names.every((name) => own.some(({ Name }) => Name === name))) return;
+  const { Events } = await target.call('Group.Events', { ID });
+  const end = Events.findLast(
+    ({ Event, Reason }) => Event.startsWith('volume.') && Reason.startsWith(`the restore of ${Pet} `),
+  );
+  throw new Failure(
+    'Refused',
+    end?.Reason ?? `the restore of ${Pet} has ended, and its volumes stay as they were`,
+  );
+};

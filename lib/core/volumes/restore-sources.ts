@@ -1,0 +1,204 @@
+/** Decides what a user's restore means for one pet, or refuses it. */
+
+import { RefusedError } from '../base/errors.js';
+import { type Instant, type LogicalId, logicalId } from '../base/ids.js';
+import { isIpv4 } from '../base/ip-range.js';
+import type { InstanceRecord } from '../member/instance.js';
+import { LOGICAL_ID_TAG, RESTORED_TAG, VOLUME_TAG } from '../member/tags.js';
+import type { Revision } from '../spec/group-spec.js';
+import { poolsForSlot } from '../spec/pools.js';
+import { EC2_MAX_TAGS, isAwsKey } from '../tags/tag-limits.js';
+import { highestClaims } from './pet-restore.js';
+import { type SnapshotDescription, type SnapshotSet, snapshotSets } from './snapshots.js';
+import { claimsOf, type DeclaredVolume, type VolumeDescription, type VolumeRecord } from './volume.js';
+
+export interface RestoreWish {
+  readonly from: readonly string[];
+  /** A snapshot does not bring its set, and volumes without a source stay. */
+  readonly only?: boolean | undefined;
+  readonly zone?: string | undefined;
+  readonly pet?: string | undefined;
+}
+
+interface RestoreFacts {
+  readonly revision: Revision;
+  readonly recorded: readonly VolumeRecord[];
+  readonly kept: readonly VolumeDescription[];
+  readonly snapshots: readonly SnapshotDescription[];
+  readonly members: readonly InstanceRecord[];
+}
+
+/** The source of one volume, and the pet that had its data. */
+export type RestoreSource = {
+  readonly id: string;
+  readonly owner: string;
+  readonly declared: DeclaredVolume;
+} & ({ readonly volume: VolumeDescription } | { readonly at: Instant; readonly sizeGib: number });
+
+type PetVolume = Pick<VolumeRecord, 'id' | 'name' | 'zone'>;
+
+export interface ChosenRestore {
+  readonly slot: LogicalId;
+  readonly zone: string;
+  /** Empty if the pet has all the named volumes already. */
+  readonly sources: readonly RestoreSource[];
+  readonly replaced: readonly PetVolume[];
+  /** The pet's volumes that keep their data. */
+  readonly unchanged: readonly PetVolume[];
+}
+
+const refuse = (why: string): never => {
+  throw new RefusedError(why);
+};
+
+/** @throws {RefusedError} with what to change. */
+export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRestore => {
+  const named = namedSources(wish, facts);
+  const [owner = '', other] = new Set(named.map((it) => it.owner));
+  if (other !== undefined) refuse(`the sources are of ${owner} and of ${other}: restore one pet at a time`);
+  const slot = logicalId(
+    wish.pet ?? (owner || refuse(`${wish.from[0]} has no tag ${LOGICAL_ID_TAG}: give --pet`)),
+  );
+  const own = volumesOfPet(slot, facts);
+  const sources = named.filter(({ id }) => !own.some((it) => it.id === id));
+  const isReplaced = ({ name }: PetVolume) => sources.some(({ declared }) => declared.name === name);
+  const unchanged = own.filter((it) => !isReplaced(it));
+  const zone =
+    wish.zone ??
+    named.flatMap((it) => ('volume' in it ? it.volume.zone : []))[0] ??
+    own[0]?.zone ??
+    poolsForSlot(slot, facts.revision)[0]?.zone ??
+    refuse(`nothing shows the zone of ${slot}: give --zone`);
+  for (const source of named) if ('volume' in source) requireUsable(source.volume, slot, zone, facts, own);
+  const apart = unchanged.find((it) => it.zone !== zone);
+  if (apart !== undefined)
+    refuse(
+      `the volume "${apart.name}" would stay in ${apart.zone}, apart from those in ${zone}: name a snapshot of it too`,
+    );
+  const lacking = facts.revision.volumes?.find(
+    ({ name }) => !named.some(({ declared }) => declared.name === name),
+  );
+  if (lacking !== undefined && sources.length > 0 && !wish.only)
+    refuse(
+      `no source is named for the volume "${lacking.name}": name one, or give --only to leave it as it is`,
+    );
+  const [home] = isIpv4(slot) ? poolsForSlot(slot, facts.revision) : [];
+  if (home?.cidr !== undefined && home.zone !== undefined && home.zone !== zone)
+    refuse(`the address ${slot} is in ${home.zone}: give --pet with an address in ${zone}`);
+  return {
+    slot,
+    zone,
+    sources: sources.map((it) => ('volume' in it ? it : grown(it, own, facts))),
+    replaced: own.filter(isReplaced),
+    unchanged,
+  };
+};
+
+/** The volumes that the pet's next instance would get. Without a record, their ranks decide. */
+const volumesOfPet = (slot: LogicalId, { revision, recorded, kept }: RestoreFacts): readonly PetVolume[] =>
+  (revision.volumes ?? []).flatMap(({ name }) => {
+    const [only, tie] = highestClaims(claimsOf(kept, slot, name));
+    const adopted = only !== undefined && tie === undefined ? { id: only.id, name, zone: only.zone } : [];
+    return recorded.find((it) => it.slot === slot && it.name === name) ?? adopted;
+  });
+
+/** The named volumes and snapshots, and the rest of each snapshot's set where nothing else is named. */
+const namedSources = ({ from, only }: RestoreWish, facts: RestoreFacts): readonly RestoreSource[] => {
+  const { revision, kept, recorded } = facts;
+  const group = revision.spec.id;
+  const sets = snapshotSets(facts.snapshots);
+  const nameOf = ({ tags, volume }: SnapshotDescription) =>
+    tags[VOLUME_TAG] ??
+    recorded.find(({ id }) => id === volume)?.name ??
+    kept.find(({ id }) => id === volume)?.tags[VOLUME_TAG];
+  const declaredAs = (name: string | undefined) => revision.volumes?.find((it) => it.name === name);
+  const undeclared = (id: string, name: string | undefined) =>
+    refuse(
+      name === undefined
+        ? `${id} is of a disk outside Volumes, which cannot be restored in place: create a volume from it, and mount that on another instance`
+        : `${id} is of the volume "${name}", which group "${group}" does not declare: declare it again first`,
+    );
+  const ofSnapshot = (snapshot: SnapshotDescription, { slot, state }: SnapshotSet): RestoreSource => {
+    const { id, at, sizeGib } = snapshot;
+    if (state !== 'completed') refuse(`the set of ${id} is in the state ${state}: name a completed one`);
+    return {
+      id,
+      owner: slot,
+      declared: declaredAs(nameOf(snapshot)) ?? undeclared(id, nameOf(snapshot)),
+      at,
+      sizeGib,
+    };
+  };
+  const brought: RestoreSource[] = [];
+  const named = [...new Set(from)].flatMap((id): readonly RestoreSource[] => {
+    const volume = kept.find((it) => it.id === id);
+    const name = volume?.tags[VOLUME_TAG];
+    if (volume !== undefined)
+      return [
+        {
+          id,
+          owner: volume.tags[LOGICAL_ID_TAG] ?? '',
+          declared: declaredAs(name) ?? undeclared(id, name),
+          volume,
+        },
+      ];
+    const set =
+      sets.find(({ snapshots }) => snapshots.some((it) => it.id === id)) ??
+      refuse(
+        `group "${group}" has no snapshot or volume "${id}": holdfast volume snapshots ${group} and holdfast volume ls ${group} list them`,
+      );
+    const declared = set.snapshots.filter((it) => !only && declaredAs(nameOf(it)) !== undefined);
+    brought.push(...declared.map((it) => ofSnapshot(it, set)));
+    return set.snapshots.filter((it) => it.id === id).map((it) => ofSnapshot(it, set));
+  });
+  const all = [...named, ...brought.filter((it) => !named.some(({ declared }) => declared === it.declared))];
+  return all.filter((source, index) => {
+    const first = all.find(({ declared }) => declared === source.declared) ?? source;
+    if (first.id !== source.id)
+      refuse(`${first.id} and ${source.id} are both for the volume "${source.declared.name}": name only one`);
+    return all.indexOf(first) === index;
+  });
+};
+
+/** A volume that the pet's own instance is releasing counts as available, so that an undo can follow at once. */
+const requireUsable = (
+  { id, state, zone: actual, tags, attachments }: VolumeDescription,
+  slot: LogicalId,
+  zone: string,
+  { members }: RestoreFacts,
+  own: readonly PetVolume[],
+): void => {
+  if (tags[LOGICAL_ID_TAG] !== slot)
+    refuse(`${id} is not tagged for ${slot}, and a volume stays with its pet: restore a snapshot of it`);
+  if (actual !== zone) refuse(`${id} is in ${actual}, and cannot move to ${zone}: restore a snapshot of it`);
+  if (own.some((it) => it.id === id)) return;
+  const holder = attachments.find(
+    ({ instance }) => !members.some((it) => it.id === instance && it.logicalId === slot),
+  );
+  if (holder !== undefined) refuse(`${id} is attached to ${holder.instance}: detach it first`);
+  if (state !== 'available' && state !== 'in-use')
+    refuse(`${id} is in the state ${state}: name an available volume`);
+  requireRoomForRank(id, tags);
+};
+
+/** A pet is not launched until its restored volumes have their rank. @throws {RefusedError} */
+export const requireRoomForRank = (
+  what: string,
+  tags: Readonly<Record<string, string>>,
+  ownTags = 0,
+): void => {
+  const count = Object.keys(tags).filter((key) => key !== RESTORED_TAG && !isAwsKey(key)).length + ownTags;
+  if (count >= EC2_MAX_TAGS)
+    refuse(`${what} has ${count} tags, so EC2 would refuse the tag ${RESTORED_TAG}: remove one tag first`);
+};
+
+/** A restored volume is no smaller than its snapshot, the declared size, or the volume that it replaces. */
+const grown = (
+  source: Extract<RestoreSource, { at: Instant }>,
+  own: readonly PetVolume[],
+  { kept }: RestoreFacts,
+): RestoreSource => {
+  const { declared, sizeGib } = source;
+  const present = kept.find(({ id }) => own.some((it) => it.id === id && it.name === declared.name));
+  return { ...source, sizeGib: Math.max(sizeGib, declared.sizeGib ?? 0, present?.sizeGib ?? 0) };
+};

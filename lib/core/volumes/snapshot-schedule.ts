@@ -1,0 +1,182 @@
+/** When a member gets its sets. The schedule is on its record, so no listing can make a set due or late. */
+
+import type { Instant, LogicalId, VolumeId } from '../base/ids.js';
+import {
+  type InstanceDescription,
+  type InstanceRecord,
+  isPresent,
+  OLDEST_READ_MS,
+  wasHealthy,
+} from '../member/instance.js';
+import { type SetReason, type SnapshotDescription, type SnapshotPolicy, stateOfSet } from './snapshots.js';
+
+export interface TakenSet {
+  /** When the set was requested: it holds every earlier write that had reached the disks. */
+  readonly at: Instant;
+  readonly reason: SetReason;
+  readonly ids: readonly string[];
+}
+
+/** The state of a member's snapshots. Only the lease holder writes it. */
+export interface MemberSnapshots {
+  /** When its first set became due. */
+  readonly since?: Instant;
+  /** Its termination deletes a disk of its sets. */
+  readonly losesData?: true;
+  /** When the last set was requested. It is written before the call. */
+  readonly triedAt?: Instant;
+  readonly pending?: readonly TakenSet[];
+  /** The newest completed set. */
+  readonly good?: TakenSet;
+  /** When the newest completed scheduled set was requested. */
+  readonly scheduledAt?: Instant;
+  /** When a set that its removal waits for was seen completed. */
+  readonly readyAt?: Instant;
+  /** Why the last set has failed. A completed set clears it. */
+  readonly failure?: string;
+  /** The newest request of a user that was served, and why EC2 refused it. */
+  readonly manual?: { readonly at: Instant; readonly failure?: string };
+  /** When the set before its termination was tried. */
+  readonly lastAt?: Instant;
+}
+
+/** A user's request for a manual set of one pet, or of each. */
+export interface SetRequest {
+  readonly set: string;
+  /** Unique in its group. */
+  readonly at: Instant;
+  readonly slot?: LogicalId;
+}
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const RETRY_MS = 5 * MINUTE_MS;
+/** AWS asks for 15 seconds between two snapshots of a volume (github.com/aws/aws-sdk-go, pull request 1284). */
+const SET_GAP_MS = 16_000;
+/** A completed set allows a removal for this long. */
+export const SET_READY_MS = 15 * MINUTE_MS;
+/** A request that no pass has served within this time lapses. */
+export const SET_REQUEST_MS = HOUR_MS;
+
+/** The control plane may snapshot only instances with its tags. */
+export const canSnapshot = (member: InstanceRecord): boolean =>
+  isPresent(member) && member.logicalId !== undefined && !member.untagged;
+
+/** From when a member may have data. A failing release launches many instances that never have any. */
+export const firstSetAt = (member: InstanceRecord): Instant =>
+  wasHealthy(member) ? 0 : member.launchedAt + HOUR_MS;
+
+/** EC2's launch time is that of the last start, so it says nothing about the disks of an adopted instance. */
+export const hasYoungDisks = ({ adoptedUnder, launchedAt }: InstanceRecord, now: Instant): boolean =>
+  adoptedUnder === undefined && now - launchedAt < HOUR_MS;
+
+/** Which of an instance's disks make a set. */
+export interface SetDisks {
+  /** It has volumes of `Volumes`, so its root disk is left out. */
+  readonly hasVolumes: boolean;
+  /** Attached volumes that belong to somebody else, and outlive the instance. */
+  readonly others: readonly VolumeId[];
+  readonly losesData: boolean;
+  /** None of its volumes is attached, and it has no other disk for a set. */
+  readonly isEmpty: boolean;
+}
+
+/** @param kept the group's volumes, by record or by tags. After the loss of the table, only the tags show them at first. */
+export const disksOfSet = (
+  { disks }: InstanceRecord,
+  { volumes = [], deletedOnTermination = [] }: Pick<InstanceDescription, 'volumes' | 'deletedOnTermination'>,
+  kept: ReadonlySet<VolumeId>,
+): SetDisks => {
+  const deleted = deletedOnTermination.map(({ volume }) => volume);
+  const isAttached = [...volumes, ...deleted].some((id) => kept.has(id));
+  const hasVolumes = isAttached || Boolean(disks?.volumes?.length);
+  const losesData = !hasVolumes || deleted.some((id) => !kept.has(id));
+  return {
+    hasVolumes,
+    others: volumes.filter((id) => !kept.has(id)),
+    losesData,
+    isEmpty: !losesData && !isAttached && disks?.since === undefined,
+  };
+};
+
+/** The next set of a member. */
+export interface DueSet {
+  readonly reason: SetReason;
+  readonly at: Instant;
+  readonly request?: SetRequest;
+}
+
+interface SetFacts {
+  readonly policy: SnapshotPolicy | undefined;
+  readonly requests: readonly SetRequest[];
+  /** A removal waits for a set of the member. */
+  readonly isAwaited: boolean;
+}
+
+/** A manual set waits for no other. A pending set holds every other one back, because EC2 allows only a few at once. */
+export const nextSet = (
+  { snapshots = {}, logicalId, launchedAt }: InstanceRecord,
+  { policy, requests, isAwaited }: SetFacts,
+): DueSet | undefined => {
+  const { since, triedAt = 0, pending = [], scheduledAt, failure, manual, lastAt = 0 } = snapshots;
+  const afterGap = Math.max(triedAt, lastAt) + SET_GAP_MS;
+  const request = requests.find(
+    ({ at, slot = logicalId }) => slot === logicalId && at >= launchedAt && at > (manual?.at ?? 0),
+  );
+  if (request !== undefined) return { reason: 'manual', at: afterGap, request };
+  if (policy === undefined || since === undefined || pending.length > 0) return undefined;
+  const earliest = Math.max(afterGap, failure === undefined ? 0 : triedAt + RETRY_MS);
+  if (isAwaited) return { reason: 'replacement', at: earliest };
+  // The interval counts from a whole minute, as sweeps do. Otherwise each set would start a minute later than the last.
+  const due =
+    scheduledAt === undefined ? 0 : scheduledAt - (scheduledAt % MINUTE_MS) + policy.everySeconds * 1000;
+  return { reason: 'scheduled', at: Math.max(earliest, due, lastAt + RETRY_MS) };
+};
+
+/** The state after one listing. A snapshot that no listing shows in time was deleted. */
+export const afterListing = (
+  before: MemberSnapshots,
+  listed: readonly SnapshotDescription[],
+  now: Instant,
+): MemberSnapshots => {
+  let after = before;
+  for (const set of before.pending ?? []) {
+    const unlisted = now - set.at > OLDEST_READ_MS ? 'error' : 'pending';
+    const state = stateOfSet(set.ids.map((id) => listed.find((it) => it.id === id)?.state ?? unlisted));
+    if (state === 'pending') continue;
+    const pending = after.pending?.filter((it) => it !== set);
+    const failure = `${set.ids.join(', ')} ended in the state error, or was deleted`;
+    after = {
+      ...after,
+      pending: pending?.length ? pending : undefined,
+      ...(state === 'error' ? { failure } : withCompleted(after, set, now)),
+    };
+  }
+  return after;
+};
+
+const withCompleted = ({ good }: MemberSnapshots, set: TakenSet, now: Instant): MemberSnapshots => {
+  // A disk's first snapshot can take hours, and lacks their writes. The next one holds only changes.
+  const isOutOfDate = good === undefined && now - set.at > SET_READY_MS;
+  return {
+    failure: undefined,
+    good: good !== undefined && good.at > set.at ? good : set,
+    ...(set.reason === 'scheduled' && { scheduledAt: set.at }),
+    ...(set.reason === 'replacement' && !isOutOfDate && { readyAt: now }),
+  };
+};
+
+/** When to list a member's pending sets again. Only a removal makes that urgent, and a first set can be pending for hours. */
+export const listingAt = ({ at }: TakenSet, isAwaited: boolean, now: Instant): Instant =>
+  now +
+  Math.min(isAwaited ? MINUTE_MS : 15 * MINUTE_MS, Math.max(isAwaited ? 15_000 : MINUTE_MS, (now - at) / 4));
+
+/** When a member's snapshots count as overdue: the first has not come, or one was missed and the next is late too. */
+export const snapshotsLateAt = (
+  { everySeconds }: SnapshotPolicy,
+  { since, good, pending, failure }: MemberSnapshots,
+): Instant | undefined => {
+  if (since === undefined) return undefined;
+  if (good !== undefined) return Math.max(good.at, since) + 2 * everySeconds * 1000 + 15 * MINUTE_MS;
+  return since + (pending !== undefined && failure === undefined ? 24 : 1) * HOUR_MS;
+};

@@ -1,0 +1,44 @@
+import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
+import { GROUP_TAG, SET_GROUP_TAG, STACK_TAG } from '../../core/member/tags.js';
+import { ec2Arn } from './instance-statements.js';
+
+/**
+ * Allows sets of the control plane's own instances, and the deletion of only those sets. IAM authorizes CreateSnapshots on the
+ * instance, each volume and the snapshots (Service Authorization Reference, Amazon EC2).
+ */
+export const snapshotStatements = (stackTag: string): PolicyStatement[] => {
+  const actions = ['ec2:CreateSnapshots'];
+  const resources = [ec2Arn('snapshot', '')];
+  const ofOwnGroup = (key: string) => ({ StringLike: { [`${key}/${SET_GROUP_TAG}`]: `${stackTag}/*` } });
+  return [
+    new PolicyStatement({
+      sid: 'SnapshotOurs',
+      actions,
+      resources: [ec2Arn('instance')],
+      conditions: {
+        StringEquals: { [`aws:ResourceTag/${STACK_TAG}`]: stackTag },
+        Null: { [`aws:ResourceTag/${GROUP_TAG}`]: 'false' },
+      },
+    }),
+    // The disks of an adopted instance have no tags.
+    new PolicyStatement({ sid: 'SnapshotDisks', actions, resources: [ec2Arn('volume')] }),
+    new PolicyStatement({
+      sid: 'SnapshotTagged',
+      actions,
+      resources,
+      conditions: ofOwnGroup('aws:RequestTag'),
+    }),
+    new PolicyStatement({
+      sid: 'TagSnapshots',
+      actions: ['ec2:CreateTags'],
+      resources,
+      conditions: { StringEquals: { 'ec2:CreateAction': 'CreateSnapshots' } },
+    }),
+    new PolicyStatement({
+      sid: 'ExpireSnapshots',
+      actions: ['ec2:DeleteSnapshot'],
+      resources,
+      conditions: ofOwnGroup('aws:ResourceTag'),
+    }),
+  ];
+};

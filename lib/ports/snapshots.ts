@@ -1,0 +1,34 @@
+import type { GroupId, InstanceId, VolumeId } from '../core/base/ids.js';
+import type { SnapshotDescription } from '../core/volumes/snapshots.js';
+import type { VolumeError, VolumeOutcome } from './volumes.js';
+
+/** The input for one set of snapshots. */
+export interface NewSet {
+  readonly group: GroupId;
+  readonly slot: string;
+  readonly instance: InstanceId;
+  readonly name: string;
+  /** The instance has volumes of `Volumes`, so its root disk is left out. */
+  readonly hasVolumes: boolean;
+  /** Attached volumes to leave out. */
+  readonly others: readonly VolumeId[];
+  /** Holdfast launched the instance less than an hour ago. */
+  readonly isYoung: boolean;
+}
+
+/** A control plane's EBS snapshots. Reads are eventually consistent, and throw `ThrottledError` and `UnansweredError`. */
+export interface Snapshots {
+  /** Starts a crash-consistent set of an instance's disks. The call has no client token, so after `later` a set may exist. */
+  take(set: NewSet): Promise<{ readonly kind: 'taken'; readonly ids: readonly string[] } | VolumeError>;
+  /** The snapshots that have the group's tags, whoever took them. */
+  ofGroup(group: GroupId): Promise<readonly SnapshotDescription[]>;
+  /** Only those with the tags of Holdfast's sets: of these pets, or of one set. */
+  ofSets(
+    group: GroupId,
+    which: { readonly slots: readonly string[] } | { readonly name: string },
+  ): Promise<readonly SnapshotDescription[]>;
+  /** The group of this control plane that a snapshot's tags name; `undefined` for any other snapshot, and for none. */
+  groupOf(id: string): Promise<string | undefined>;
+  /** Deletes a snapshot. One that is gone already counts as deleted. */
+  remove(id: string): Promise<VolumeOutcome>;
+}
