@@ -78,7 +78,12 @@ async function checkGroups(world: World, plane: Plane, exceptions: Exceptions): 
         await drainsOf(world, plane, group),
       );
     }
-    checkSlots(id, entries);
+    const restored = world.cloud.ec2.volumes().filter(({ tags }) => tags['holdfast.restored'] !== undefined);
+    checkSlots(
+      id,
+      entries,
+      restored.map(({ zone }) => zone),
+    );
     const records = new Set((await plane.store.instances(group.id)).map((record) => String(record.id)));
     const tokens = new Set(
       [...group.closedTokens.map(({ token }) => token), ...group.orders.map((order) => order.id)].map(String),
@@ -227,8 +232,8 @@ function checkCeiling(
   }
 }
 
-/** A pet's place is free only when its instance is terminated. */
-function checkSlots(id: string, entries: readonly BookEntry[]): void {
+/** A pet's place is free only when its instance is terminated, or is shutting down in the zone that a restore has left. */
+function checkSlots(id: string, entries: readonly BookEntry[], restoredZones: readonly string[]): void {
   const bySlot = groupBy(entries, ({ tagsAtLaunch }) => tagsAtLaunch['infrakit.logical_id']);
   for (const [slot, holders] of bySlot) {
     if (slot === undefined) continue;
@@ -236,8 +241,9 @@ function checkSlots(id: string, entries: readonly BookEntry[]): void {
     for (const [index, holder] of ordered.entries()) {
       const next = ordered[index + 1];
       if (next === undefined) continue;
+      const hasMoved = next.zone !== holder.zone && restoredZones.includes(next.zone);
       expect(
-        holder.terminatedAt ?? Number.POSITIVE_INFINITY,
+        (hasMoved ? holder.endedAt : holder.terminatedAt) ?? Number.POSITIVE_INFINITY,
         `the end of ${holder.id}, before ${next.id} takes ${slot} of "${id}"`,
       ).toBeLessThanOrEqual(next.launchedAt);
     }
