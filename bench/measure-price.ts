@@ -184,7 +184,10 @@ async function monthOf({ begin, eachMinute }: Work, plane: Plane, prices: Prices
     metrics: distinctMetrics(metricLines.slice(before.lines)) - fixedMetrics,
   };
   return [
-    ...monthAtRest({ ...usage, logBytes: 0, tableBytes: 0, alarmMetrics: 0, polledQueues: 0 }, prices),
+    ...monthAtRest(
+      { ...usage, logBytes: 0, tableBytes: 0, alarmMetrics: 0, keys: 0, polledQueues: 0 },
+      prices,
+    ),
     { what: 'Step Functions', usd: aMonth('transitions') * prices.usd('stepFunctions.standardTransition') },
     { what: 'reads of loads', usd: aMonth('metricsRead') * prices.usd('cloudwatch.metricRead') },
   ];

@@ -15,6 +15,8 @@ export interface Rest {
   readonly tableBytes: number;
   /** Metrics that the template's alarms watch; an alarm of one metric is one. */
   readonly alarmMetrics: number;
+  /** Customer managed KMS keys. */
+  readonly keys: number;
   /** Queues that feed a function. */
   readonly polledQueues: number;
 }
@@ -56,6 +58,7 @@ export const monthAtRest = (rest: Rest, prices: Prices): readonly Cost[] => {
     },
     { what: 'metrics', usd: rest.metrics * prices.usd('cloudwatch.metric.month') },
     { what: 'alarms', usd: rest.alarmMetrics * prices.usd('cloudwatch.alarm.month') },
+    { what: 'KMS', usd: rest.keys * prices.usd('kms.key.month') },
     {
       what: 'logs',
       usd: logGb * (prices.usd('cloudwatch.logs.ingestGb') + prices.usd('cloudwatch.logs.gbMonth')),

@@ -5,6 +5,7 @@ import { HoldfastStack } from '../lib/infra/holdfast-stack.js';
 /** What of the template costs money while nothing happens. */
 export interface TemplateAtRest {
   readonly alarmMetrics: number;
+  readonly keys: number;
   readonly polledQueues: number;
 }
 
@@ -24,6 +25,7 @@ export const templateAtRest = (bundles: string): TemplateAtRest => {
   rmSync(app.outdir, { recursive: true, force: true });
   const ofType = (type: string) => Object.values(template.Resources).filter(({ Type }) => Type === type);
   return {
+    keys: ofType('AWS::KMS::Key').length,
     alarmMetrics: ofType('AWS::CloudWatch::Alarm').reduce((sum, alarm) => sum + metricsOf(alarm), 0),
     polledQueues: ofType('AWS::Lambda::EventSourceMapping').length,
   };

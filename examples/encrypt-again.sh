@@ -20,8 +20,12 @@ fail() {
   exit 1
 }
 
-# It is the release that this script belongs to. A failed check is no error here.
-doctor() { node "$(dirname "${BASH_SOURCE[0]}")/../bin/holdfast.js" doctor --json --stack "$Stack" ${Where[@]+"${Where[@]}"} || true; }
+# doctor: runs the release that this script belongs to, or for a copy of it the project's. A failed check is no error here.
+doctor() {
+  local cli=(node "$(dirname "${BASH_SOURCE[0]}")/../bin/holdfast.js")
+  [ -e "${cli[1]}" ] || cli=(npx --no-install holdfast)
+  "${cli[@]}" doctor --json --stack "$Stack" ${Where[@]+"${Where[@]}"} || true
+}
 
 # ssm ARGUMENT...: leaves the answer in $Work/answer, or the error in $Work/error. Ctrl-C does not interrupt the call.
 ssm() { (trap '' INT && exec aws ssm "$@" --output json ${Where[@]+"${Where[@]}"}) </dev/null >"$Work/answer" 2>"$Work/error"; }

@@ -14,6 +14,7 @@ groups:
             ImageId: ami-0abc
             InstanceType: t3.small
             IamInstanceProfile: { Name: node-valkey-member }
+            SecurityGroupIds: [sg-2] # its own: the VPC's default group admits every other instance in it
           Subnets: [subnet-1, subnet-2, subnet-3]
           Volumes:
             data: { Mount: /data, Ebs: { VolumeSize: 20 } }

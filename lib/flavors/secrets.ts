@@ -6,7 +6,7 @@ export interface FlavorSecrets {
   readonly own: readonly string[];
   /** The nodes only read these. */
   readonly others: readonly string[];
-  /** The nodes also read whichever secrets exist in this folder. */
+  /** The user's own script names its secrets, which lie in this folder. */
   readonly folder?: string;
 }
 
@@ -38,15 +38,14 @@ export function secretsOf(flavor: string, place: SecretsPlace): FlavorSecrets | 
     case 'zookeeper':
       return { own: [`${path}/manager-token`, ...keys], others: [] };
     case 'postgres': {
-      const folder = `/postgres/${stack}/${group}`;
+      const names = ['password', 'ca.pem', 'app-password', 'admin-password'];
       return {
-        own: [`${folder}/password`, `${folder}/ca.pem`],
+        own: names.map((it) => `/postgres/${stack}/${group}/${it}`),
         others: [`${usedPath}/ids/client.key`],
-        folder,
       };
     }
     case 'cluster':
-      return { own: [], others: [], folder: path };
+      return { own: [], others: [], folder: `${path}/ids` };
     default:
       return undefined;
   }

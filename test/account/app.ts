@@ -2,16 +2,16 @@
 import { App, CfnOutput, Duration, RemovalPolicy, Stack } from 'aws-cdk-lib';
 import { type EventPattern, Match, Rule, Schedule } from 'aws-cdk-lib/aws-events';
 import { SqsQueue } from 'aws-cdk-lib/aws-events-targets';
-import type { Role } from 'aws-cdk-lib/aws-iam';
+import { PolicyStatement, type Role } from 'aws-cdk-lib/aws-iam';
 import { Key } from 'aws-cdk-lib/aws-kms';
 import { Queue } from 'aws-cdk-lib/aws-sqs';
 import { buildLambdas } from '../../bin/build/build.js';
 import { ControlPlane } from '../../lib/infra/control-plane.js';
 import { Group } from '../../lib/infra/group.js';
-import { NodeRole } from '../../lib/infra/node-role.js';
+import { NodeRole, parameterArn } from '../../lib/infra/node-role.js';
 import { balancerIn } from './balancer.js';
 import { interruptionIn } from './interruption.js';
-import { CANCELLED, CLUSTER, STACK, STATEFUL, watchStackOf } from './names.js';
+import { CANCELLED, CLUSTER, questionPathOf, STACK, STATEFUL, watchStackOf } from './names.js';
 import { statefulIn } from './stateful-group.js';
 
 const app = new App();
@@ -37,6 +37,15 @@ const controlPlane = new ControlPlane(plane, 'ControlPlane', {
   networkInterfaces: typeof petInterface === 'string' ? [petInterface] : [],
   volumeKeys: typeof volumeKey === 'string' ? [Key.fromKeyArn(plane, 'VolumeKey', volumeKey)] : [],
 });
+// CloudFormation then schedules the key's deletion, also after a failed or killed run.
+controlPlane.secretsKey.applyRemovalPolicy(removalPolicy);
+// The default role stands for one with AmazonSSMManagedInstanceCore, but reads only the run's own parameters.
+controlPlane.nodeRole.role.addToPolicy(
+  new PolicyStatement({
+    actions: ['ssm:GetParameter'],
+    resources: [parameterArn(`${questionPathOf(stackName)}/*`)],
+  }),
+);
 const cancelled: unknown = app.node.tryGetContext(CANCELLED);
 if (typeof cancelled === 'string')
   new Group(plane, CANCELLED, {

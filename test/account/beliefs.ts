@@ -6,7 +6,9 @@ import type { Belief } from './judge.js';
 import { LARGE_READ_BELIEFS } from './large-reads.js';
 import { deliveredOf, longest, millisecondsTo, secondsOf, secondsUntilEvent, timeOf } from './look-back.js';
 import { PET_BELIEFS } from './pet.js';
+import { ROOT_VOLUME_BELIEFS } from './root-volume.js';
 import { ROUND_TRIP_BELIEFS } from './round-trip.js';
+import { SECRET_BELIEFS } from './secrets.js';
 import { STOP_PROTECTION_BELIEF } from './stop-protection.js';
 import type { Trail } from './trail.js';
 
@@ -218,6 +220,8 @@ export const BELIEFS: readonly Belief[] = [
   ...ROUND_TRIP_BELIEFS,
   ...DRY_RUN_BELIEFS,
   ...LARGE_READ_BELIEFS,
+  ...ROOT_VOLUME_BELIEFS,
+  ...SECRET_BELIEFS,
   STOP_PROTECTION_BELIEF,
   FULL_DISK_BELIEF,
   {

@@ -12,6 +12,8 @@ const COSTS: readonly Cost[] = [
   { what: 'a pet with a volume of 2 GiB for half an hour', usd: 0.5 * (INSTANCE_HOUR + (2 * 0.08) / 730) },
   // 22 alarms at $0.10 and three metrics at $0.30 a month, charged by the hour.
   { what: 'alarms and metrics', usd: (2 * 3.1) / 730 },
+  // $1 a month, charged by the hour. A key that awaits its deletion is free.
+  { what: 'a KMS key', usd: 2 / 730 },
   { what: 'calls of functions, queues and the table', usd: 0.02 },
 ];
 
@@ -35,7 +37,7 @@ const FULL_COSTS: readonly Cost[] = [
   { what: 'three NAT gateways', usd: 3 * (0.045 + 0.005) + 0.045 },
   // AWS Fault Injection Service: ten cents for a minute of an action, and EC2 gives two minutes of notice.
   { what: 'the interruption of a Spot instance', usd: 0.2 },
-  { what: 'alarms and metrics for as long', usd: (2 * 3) / 730 },
+  { what: 'alarms, metrics and keys for as long', usd: (2 * 3 + 4) / 730 },
 ];
 
 export const costsOf = (full: boolean): readonly Cost[] => (full ? [...COSTS, ...FULL_COSTS] : COSTS);

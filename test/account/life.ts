@@ -11,6 +11,7 @@ import { askCheckBurst } from './check-burst.js';
 import { lastAddresses, type Made, webDocument } from './documents.js';
 import type { Plane } from './plane.js';
 import { type Asked, askOfEnded, askOfInstances, askOfMachines } from './questions.js';
+import { askOfRootVolume } from './root-volume.js';
 import { askRoundTrips } from './round-trip.js';
 import type { Step } from './trail.js';
 import { upload } from './upload.js';
@@ -84,8 +85,9 @@ export async function loseOne(
   life: Life,
   group = GROUP,
   meanwhile: (victim: string) => Promise<void> = async () => undefined,
+  chosen?: string,
 ): Promise<void> {
-  const [victim = ''] = await membersOf(life.plane, group);
+  const victim = chosen ?? (await membersOf(life.plane, group))[0] ?? '';
   await life.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds: [victim] }));
   await meanwhile(victim);
   await untilGone(life, group, victim);
@@ -113,8 +115,11 @@ export async function play(life: Life): Promise<void> {
   );
   await askOfInstances(life, await membersOf(plane, GROUP));
   await askCheckBurst(life, await membersOf(plane, GROUP));
-  await step(life, 'replace', "an instance is terminated behind Holdfast's back", () =>
-    loseOne(life, GROUP, (victim) => askOfEnded(life, victim)),
+  const [victim = ''] = await membersOf(plane, GROUP);
+  await askOfRootVolume(life, victim, () =>
+    step(life, 'replace', "an instance is terminated behind Holdfast's back", () =>
+      loseOne(life, GROUP, () => askOfEnded(life, victim), victim),
+    ),
   );
   await askRoundTrips(life, await membersOf(plane, GROUP));
   await step(life, 'roll', 'another boot script is uploaded, and rolled out', async () => {

@@ -44,6 +44,7 @@ const planText = ({ stack, instanceType, idleMinutes, full }: Options, where: st
   launch a group of ${instanceType}, terminate one of it, roll, scale and destroy it
   time a health check, also after stopping the SSM agent of another instance
   try dry runs of faulty launches, a large read of metrics, and a commit after ${idleMinutes} idle minutes${full ? more : ''}
+  compare a root volume with its image, and let an unrelated instance read secrets before and after encrypt-again.sh
   terminate an instance with stop protection, and fill its root disk
   launch a pet on an existing network interface, with Debian 13 and InstallSsmAgent
   write a file on its encrypted volume, and read it after a replacement, a reboot and a larger VolumeSize

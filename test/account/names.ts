@@ -22,6 +22,9 @@ export const CLUSTER = 'try';
 /** A document of Systems Manager that a run asks a question with. */
 export const documentOf = (stack: string): string => `${stack}-question`;
 
+/** The path of the secrets that a run asks its questions with. No group uses that cluster. */
+export const questionPathOf = (stack: string): string => `/holdfast/${stack}/question`;
+
 /** On the instances of a run beside the tag of its control plane: nothing without both is ever ended. */
 export const TRY_TAG = 'holdfast-try';
 /** On its stacks: who made them, as `HOST/PID`. */

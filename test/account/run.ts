@@ -26,6 +26,7 @@ import { askOfStack } from './questions.js';
 import type { Account } from './read-account.js';
 import { findLeft, leftText, removeAll } from './remove.js';
 import { isAsBelieved, reportJson, reportText } from './report.js';
+import { askOfDeletedKey, askOfSecrets } from './secrets.js';
 import { createSecurityGroup } from './security-group.js';
 import { shrinkStateful } from './shrink-stateful.js';
 import { eventsOf, outputOf } from './stacks.js';
@@ -92,6 +93,7 @@ export async function runLife(run: Run): Promise<boolean> {
     await play(life);
     await askDryRuns(life);
     await askLargeReads(life);
+    await askOfSecrets(life);
     await commitAfterIdle(life, options.idleMinutes);
     if (options.full) {
       await cancelCreate(life, deployed);
@@ -112,7 +114,9 @@ export async function runLife(run: Run): Promise<boolean> {
     // The teardown is not stopped by what stopped the life.
     const unstopped = { trail, say, signal: new AbortController().signal };
     await step(unstopped, 'remove', `all of ${stack} is removed: some minutes`, async () => {
+      const key = await outputOf(clients.cloudformation, stack, 'SecretsKey').catch(() => undefined);
       await removeAll(clients, stack);
+      if (key !== undefined) await askOfDeletedKey({ clients, trail }, key);
       trail.answers.left = leftText(await findLeft(clients, stack));
     }).catch((error: unknown) => {
       trail.failures.push({ step: 'remove', error: errorText(error) });

@@ -8,6 +8,7 @@ export const STEPS = [
   'replace',
   'roll',
   'scale',
+  'secrets',
   'idle',
   'growing pet',
   'filled volume',

@@ -19,6 +19,7 @@ const FILE = {
     'sqs.pollsPerIdleQueueMonth': { count: 300, certain: false },
     'cloudwatch.metric.month': price(0.3),
     'cloudwatch.alarm.month': price(0.1),
+    'kms.key.month': price(1),
     'cloudwatch.logs.ingestGb': price(4),
     'cloudwatch.logs.gbMonth': price(1),
   },
@@ -34,6 +35,7 @@ const NOTHING = {
   metrics: 0,
   tableBytes: 0,
   alarmMetrics: 0,
+  keys: 0,
   polledQueues: 0,
 };
 
@@ -60,6 +62,7 @@ describe('monthAtRest', () => {
     ['a call of SQS a minute', { sqsCalls: 1 }, 'SQS', 60],
     ['two queues that are polled', { polledQueues: 2 }, 'SQS', 6],
     ['three metrics', { metrics: 3 }, 'metrics', 0.9],
+    ['a key', { keys: 1 }, 'KMS', 1],
     ['fourteen alarms', { alarmMetrics: 14 }, 'alarms', 1.4],
     ['a megabyte of log a minute', { logBytes: 1e6 }, 'logs', 30],
   ])('prices %s', (_name, rest, what, usd) => {

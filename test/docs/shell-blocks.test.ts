@@ -89,6 +89,8 @@ const wrongWith = (line: string): string | undefined => {
   if (program === 'ssh-keygen') return undefined;
   // Run by `write-an-instance-plugin.slow.test.ts`.
   if (line === 'cp node_modules/holdfast/examples/process-plugin/* .') return undefined;
+  // Run by `test/examples/encrypt-again.slow.test.ts`.
+  if (line === 'bash node_modules/holdfast/examples/encrypt-again.sh NAME') return undefined;
   // Run word for word by `npm run test:terraform`.
   if (
     /^(?:terraform (?:init|apply|destroy)\b|export TF_VAR_|cp node_modules\/holdfast\/examples\/terraform\/)/.test(

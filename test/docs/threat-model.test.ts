@@ -77,6 +77,10 @@ const TESTS: Readonly<Record<string, readonly (readonly [file: string, title: st
     ['test/nodes/support/kept-on-nodes.ts', 'refuses plaintext clients, and clients that pose as members'],
   ],
   'a principal that may read parameters': [
+    [
+      'test/scenario/cluster-secrets.slow.test.ts',
+      'keeps every secret of every flavor from unrelated roles, also after a rotation',
+    ],
     [SECRETS_KEY, 'decrypts for a node what its role may read, and nothing else'],
     [SECRETS_KEY, "cannot be used by another control plane's nodes, or by the functions"],
   ],

@@ -24,6 +24,8 @@ const OF_ALARMS = new Set(['SweepMissing', 'other alarms']);
 
 /** These need a machine that runs commands and holds data. moto's instances run only models, and the run must notice that. */
 const OF_MODELS = [
+  { name: 'unrelated role', seen: 'no answer' },
+  { name: 'history of a secret', seen: 'no answer' },
   ...FILE_BELIEFS.map(({ name }) => ({ name, seen: 'no answer' })),
   { name: 'shutdown of a dead kernel', seen: 'no panic' },
   { name: 'volume that grows by itself', seen: 'no answer' },

@@ -1,6 +1,7 @@
 import { GetInstanceProfileCommand } from '@aws-sdk/client-iam';
 import { GetKeyPolicyCommand } from '@aws-sdk/client-kms';
 import { flavorsIn } from '../../config/plugin-instance.js';
+import { ENVIRONMENT } from '../../core/deployment.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
 import { flavorRegistry } from '../../flavors/index.js';
 import { type FlavorSecrets, secretsOf } from '../../flavors/secrets.js';
@@ -42,12 +43,16 @@ export const checkSecretRoles = (
       const { own, others, folder } = secrets;
       const existing = folder === undefined ? [] : await storedSecrets(account, stack);
       const inFolder = existing.map(({ name }) => name).filter((name) => name.startsWith(`${folder}/`));
-      const reads = [...new Set([...own, ...inFolder, ...others])];
+      // A script that names the key writes with it. The pattern stands for the secrets that it has yet to write.
+      const usesKey =
+        folder !== undefined && JSON.stringify(spec.flavor.properties).includes(ENVIRONMENT.secretsKey);
+      const writes = usesKey ? (inFolder.length > 0 ? inFolder : [`${folder}/*`]) : own;
+      const reads = [...new Set([...writes, ...inFolder, ...others])];
       if (reads.length === 0) return [];
       const { profile, template } = await needsOf(account, spec);
       // A launch template without a profile fails the check of node roles.
       const named = profile ?? (template === undefined ? await plane.nodeProfile() : undefined);
-      return named === undefined ? [] : [{ name: named.replace(/^.*\//, ''), use: { reads, writes: own } }];
+      return named === undefined ? [] : [{ name: named.replace(/^.*\//, ''), use: { reads, writes } }];
     },
     (profile, use) => judgeRole(account, profile, use, plane),
   );

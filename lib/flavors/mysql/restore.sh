@@ -53,6 +53,13 @@ warn_of_history() {
   [ -z "$lost" ] || say "warning: mariadb-dump cannot copy the history of $(tr '\t' . <<<"$lost" | paste -sd ' '): only the current rows were restored"
 }
 
+# load_error LOG: prints the number and the line of this load's last error. Every reader sees it, and MariaDB's own text can quote a row.
+load_error() {
+  local error
+  error=$(tail -c "+$((LoggedBytes + 1))" "$1" | grep -aoE '^ERROR [0-9]+( \([0-9A-Z]{5}\))?( at line [0-9]+)?' | tail -n 1)
+  echo "${error:+$error; }see $1 on that member"
+}
+
 is_synced || refuse 'is not in sync with its cluster: if it is still booting, try again'
 one_at_a_time
 count=$(tables) || refuse 'cannot count the tables of its cluster: try again'
@@ -79,7 +86,7 @@ sql "CREATE TABLE IF NOT EXISTS mysql.$RESTORING (n INT PRIMARY KEY) ENGINE = In
 dump 2>>/var/log/holdfast.log | mariadb -u root --max-allowed-packet="$MOST_PACKET" --comments --binary-mode 2>>/var/log/holdfast.log
 case ${PIPESTATUS[*]} in
   '0 0') ;;
-  *) say "not all of it was loaded; drop the databases that it created before you try again: $(reason_for "$Data" "$(tail -n 1 /var/log/holdfast.log | cut -c -300)")"; exit 1 ;;
+  *) say "not all of it was loaded; drop the databases that it created before you try again: $(reason_for "$Data" "$(load_error /var/log/holdfast.log)")"; exit 1 ;;
 esac
 # Tables of engines other than InnoDB are not synced at a commit.
 sync -f "$Data"

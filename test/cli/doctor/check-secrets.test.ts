@@ -192,7 +192,7 @@ describe("the check of a cluster's role", () => {
       'postgres',
       postgresGroup('c'),
       'member',
-      ['c/password', 'c/ca.pem', 'c/app-password', 'etcd/ids/client.key'],
+      ['c/password', 'c/ca.pem', 'c/app-password', 'c/admin-password', 'etcd/ids/client.key'],
     ],
   ] as const)(
     'fails for %s without KMS, and passes with its advice or a NodeRole',
@@ -215,6 +215,15 @@ describe("the check of a cluster's role", () => {
       expect(await check(document, { plane: planeWith(undefined) })).toMatchObject([{ status: 'ok' }]);
     },
   );
+
+  it('checks that an Init which names the key may write with it, before its first secret exists', async () => {
+    const found = await check(
+      members('cluster', { ...COMMANDS, Init: 'echo "$HOLDFAST_SECRETS_KEY_ARN"' }, {}),
+    );
+    expect(found).toMatchObject([
+      { status: 'failed', message: expect.stringMatching(/kms:Encrypt.*\/c\/ids\/\*"/) },
+    ]);
+  });
 
   it('advises a worker only to decrypt, also before the upgrade', async () => {
     const found = await check(nodes('swarm/worker'), { plane: planeWith(undefined) });

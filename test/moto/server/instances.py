@@ -140,9 +140,10 @@ def check(ask, backend):
 
 
 def validate_mapping(mapping):
-    """moto refuses a root mapping without a size, where EC2 takes the image's."""
+    """moto refuses a root mapping without a size, and keeps its volume, where EC2 takes both values from the image."""
     if mapping.get("DeviceName") in ("/dev/xvda", "/dev/sda1") and "Ebs" in mapping:
         mapping["Ebs"].setdefault("VolumeSize", 8)
+        mapping["Ebs"].setdefault("DeleteOnTermination", True)
     own["validate_mapping"](mapping)
 
 
