@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import { shellFile } from '../../lib/flavors/shell-file.js';
 import { runFunctions } from './run-functions.js';
 
-const LOOK = shellFile(import.meta.url, '../../lib/flavors/mysql/look.sh');
+const file = (name: string) => shellFile(import.meta.url, `../../lib/flavors/mysql/${name}.sh`);
+const LOOK = `${/^has_uuid.*$/m.exec(file('galera'))?.[0]}\n${file('look')}`;
 
 /** Whom a member lists whose status has two addresses, and whose table has three. */
 const listed = (size: number, state: string) => {
@@ -34,6 +35,18 @@ const silent = (uuid: string, othersAnswer: boolean) => {
 it('reports a lost quorum only when it has the data of a cluster and no other member answers', () => {
   const [cluster, none] = ['00a1b2c3-0000-0000-0000-000000000001', '00000000-0000-0000-0000-000000000000'];
   expect([silent(cluster, false), silent(cluster, true), silent(none, false)]).toEqual([67, 66, 66]);
+});
+
+it('reports the position of data without a UUID, and none for half a copy', () => {
+  const dataOf = (waits: string) =>
+    runFunctions(
+      `Data=. Waits=waits; echo 'uuid: 00000000-0000' >grastate.dat; echo 'no member is healthy${waits}' >waits
+      for name in tell_ends report_disk report_restore; do eval "$name() { :; }"; done
+      sql() { false; }`,
+      LOOK,
+    ).stderr.split('\n')[0];
+  expect(dataOf('; its data goes up to write 12, but has no UUID')).toBe('holdfast: data voter seqno=12');
+  expect(dataOf(', and its own data is incomplete')).toBe('holdfast: data none');
 });
 
 it('lists a member that joined while this one was copying its data', () => {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { shellFile } from '../../lib/flavors/shell-file.js';
 
 const script = (name: string) => shellFile(import.meta.url, `../../lib/flavors/mysql/${name}.sh`);
-const RETURN = script('history') + script('return');
+const RETURN = `${/^has_uuid.*$/m.exec(script('galera'))?.[0]}\n${script('history')}${script('return')}`;
 
 interface Found {
   /** What the first and the third member have told. */
@@ -18,6 +18,11 @@ interface Found {
   /** A member that does not answer, although the others do. */
   readonly away?: string;
   readonly tries?: number;
+  /** The position from before a start that has not ended. */
+  readonly recorded?: string;
+  readonly isInnodbBroken?: true;
+  /** What runs instead of the attempts to return. */
+  readonly run?: string;
 }
 
 /** What the second of three members does, whose disk has cluster `c1` up to write 10. */
@@ -30,6 +35,9 @@ const back = ({
   server = 'false',
   away = '',
   tries = added === undefined ? 1 : 2,
+  recorded,
+  isInnodbBroken,
+  run = 'is_back; '.repeat(tries),
 }: Found) => {
   const input = `${RETURN}
     Data=$(mktemp -d) || exit; trap 'rm -r "$Data"' EXIT
@@ -40,14 +48,15 @@ const back = ({
     parameters_under() { printf 'p/ids/%s -\\n' ca.crt 10.0.0.{1..4}; }
     lookup() { echo "\${Known[$1]}"; }
     put_parameter() { Known[$1]=$2; }
-    galera_recovery() { echo --wsrep_start_position=c1:12,0-1-5; }
+    ${recorded === undefined ? '' : `echo '${recorded}' >"$Belongs.start"`}
+    galera_recovery() { ${!isInnodbBroken} && echo --wsrep_start_position=c1:12,0-1-5; }
     others_answer() { ${othersAnswer}; }
     responds() { ${othersAnswer} && [ "$1" != '${away}' ]; }
     is_synced() { false; }
     sql() { ${server}; }
     for name in is_down say install make_data belong; do eval "$name() { :; }"; done
-    for name in withdraw start found set_aside pkill; do eval "$name() { echo $name; }"; done
-    ${'is_back; '.repeat(tries)}`;
+    for name in withdraw start found set_aside pkill find; do eval "$name() { echo $name; }"; done
+    ${run}`;
   const { stdout, stderr } = spawnSync('bash', ['-s'], { input, encoding: 'utf8' });
   return `${stdout}${stderr}`.trim().replaceAll('\n', ' ');
 };
@@ -75,7 +84,11 @@ it.each<[string, Found, string]>([
     'withdraw found',
   ],
   ['believes nothing that was told of another cluster', { told: ['c1 9', 'c0 9'] }, ''],
-  ['never begins with half a copy', { told: ['c1 1', 'c1 1'], grastate: 'uuid: 0000\nseqno: -1' }, ''],
+  [
+    'never begins with data that has no UUID',
+    { told: ['c1 1', 'c1 1'], grastate: 'uuid: 0000\nseqno: -1' },
+    '',
+  ],
   ['moves data aside that is from before a recovery', { cluster: 'c1-5', othersAnswer: true }, 'set_aside'],
   ['keeps such data in place while nobody serves', { cluster: 'c1-5' }, ''],
   [
@@ -116,6 +129,68 @@ it.each<[string, Found, string]>([
   ],
 ])('a Galera member with data %s', (_, found, expected) => {
   expect(back(found)).toBe(expected);
+});
+
+const NO_UUID = 'uuid: 0000\nseqno: -1';
+const HALF = { grastate: NO_UUID, recorded: '10' };
+const PUBLISH = `is_back; echo "\${Known[p/ids/10.0.0.2]:-nothing}"`;
+const RECORD = 'before_start; echo "[$(cat "$Belongs.start")]"';
+
+it.each<[string, Found, string]>([
+  ['publishes less than its recorded position', { ...HALF, run: PUBLISH }, 'c1 9.5'],
+  ['never starts the cluster, even if it is ahead', { ...HALF, told: ['c1 1', 'c1 1'] }, ''],
+  ['loses a tie', { told: ['c1 9.5', 'c1 9'] }, 'withdraw found'],
+  ['keeps the others waiting while it is ahead', { told: ['c1 10.5', 'c1 9'] }, ''],
+  [
+    'is deleted if InnoDB fails and a member answers',
+    { ...HALF, isInnodbBroken: true, othersAnswer: true, run: 'before_start' },
+    'find',
+  ],
+  ['is kept while no member answers', { ...HALF, isInnodbBroken: true, run: 'before_start' }, ''],
+  ['is kept if InnoDB opens it', { ...HALF, othersAnswer: true, run: 'before_start' }, ''],
+  ['keeps the position of its first start', { ...HALF, run: RECORD }, '[10]'],
+])('half a copy of a Galera member %s', (_, found, expected) => {
+  expect(back(found)).toBe(expected);
+});
+
+it.each<[string, Found, string]>([
+  ['records its position before a start', { run: RECORD }, '[10]'],
+  ['records -1 if it is empty', { run: `rm "$Data/grastate.dat"; ${RECORD}` }, '[-1]'],
+  ['records no position after a crash in a schema change', { grastate: NO_UUID, run: RECORD }, '[]'],
+  ['publishes none then', { grastate: NO_UUID, recorded: '', run: PUBLISH }, 'nothing'],
+  [
+    "reports InnoDB's position then",
+    { grastate: NO_UUID, recorded: '', run: 'is_back; grep -o "up to write 12," "$Waits"' },
+    'up to write 12,',
+  ],
+  [
+    'never deletes such data',
+    { grastate: NO_UUID, recorded: '', isInnodbBroken: true, othersAnswer: true, run: 'before_start' },
+    '',
+  ],
+  [
+    'never deletes data that has its UUID',
+    { recorded: '10', isInnodbBroken: true, othersAnswer: true, run: 'before_start' },
+    '',
+  ],
+])('a Galera member %s', (_, found, expected) => {
+  expect(back(found)).toBe(expected);
+});
+
+/** What the watcher does in six rounds, in which `is_stuck` answers by `stuck`. Its calls are numbered in `$n`. */
+const watched = (stuck: string, join = '') =>
+  back({
+    run: `Join=${join} n=0 rounds=0; sleep() { ((++rounds <= 6)); }; is_stuck() { ((++n)); ${stuck}; }
+      undisturbed() { "$@"; }; pause() { echo pause; }; come_back() { echo come_back; }; watch_server`,
+  });
+
+it.each([
+  ['stops a server that has found no cluster for a minute', 'true', '', 'pause come_back'],
+  ['leaves a server that has found one meanwhile', '((n != 3))', '', ''],
+  ['leaves a server that a recovery has started while it waited for the lock', '((n <= 4))', '', ''],
+  ["leaves a joined cluster to Galera's own recovery", 'true', '10.0.0.9', ''],
+])("a Galera member's watcher %s", (_, stuck, join, expected) => {
+  expect(watched(stuck, join)).toBe(expected);
 });
 
 /** The calls of a drain on one of five members, whose disk has cluster `c1` up to write 10, and its exit code. */

@@ -273,11 +273,24 @@ describe('zookeeper never', () => {
     fc.assert(
       fc.property(fc.tuple(said, said, said), (all) => {
         const view = zookeeper.members({}, IN, answers(...all));
-        if (all.some(serving)) expect(view?.kind).toBe('read');
+        const leaders = all.filter((words) => serving(words) && words.startsWith('leader'));
+        if (all.some(serving)) expect(view?.kind).toBe(leaders.length > 1 ? 'unreadable' : 'read');
         if (view?.kind === 'lost') expect(all).toContain('none');
       }),
       { numRuns },
     );
+  });
+});
+
+describe('a ZooKeeper ensemble with two leaders', () => {
+  const split = answers('follower 1f2l3l', 'leader 1f2l3l', 'leader 3l');
+
+  it('has no healthy member, not even on the larger side', () => {
+    expect([...judged(split).values()].map(({ health }) => health)).toEqual(Array(3).fill('unknown'));
+  });
+
+  it('gives no member list, and names both leaders', () => {
+    expect(zookeeper.members({}, IN, split)).toMatchObject({ kind: 'unreadable', leaders: ['i-2', 'i-3'] });
   });
 });
 

@@ -16,6 +16,11 @@ last_write() {
   grep -qs "^uuid: *${1:0:36}" "$Data/grastate.dat" || return
   at=$(sed -n 's/^seqno: *\([0-9]\+\)$/\1/p' "$Data/grastate.dat")
   # After a crash, only InnoDB has the position.
-  [ -n "$at" ] || at=$(install -d -o mysql -g mysql /run/mysqld && galera_recovery 2>/dev/null | sed -n "s/.*=${1:0:36}:\([0-9]\+\).*/\1/p")
-  [ -n "$at" ] && echo "$at"
+  if [ -n "$at" ]; then echo "$at"; else innodb_write "$1"; fi
 }
+
+# open_innodb: prints InnoDB's position as an option of the server. Fails if InnoDB cannot open the data. The server must be stopped.
+open_innodb() { install -d -o mysql -g mysql /run/mysqld && galera_recovery 2>/dev/null; }
+
+# innodb_write CLUSTER: prints the seqno that InnoDB has stored. Fails if it has none of that cluster.
+innodb_write() { open_innodb | sed -n "s/.*=${1:0:36}:\([0-9]\+\).*/\1/p" | grep .; }

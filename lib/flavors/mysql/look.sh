@@ -16,14 +16,12 @@
 # A pass waits ten seconds for this script.
 SqlSeconds=5
 
-has_data() { grep -qsE '^uuid: +[0-]*[1-9a-f]' "$Data/grastate.dat"; }
-
 tell_ends
 report_disk "$Data"
 report_restore
 values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
   code=$?
-  if has_data && ! grep -qsE 'is incomplete|before a recovery' "$Waits"; then
+  if grep -qs ' up to write ' "$Waits" || { has_uuid && ! grep -qsE 'is incomplete|before a recovery' "$Waits"; }; then
     say "data voter$(sed -n 's/.* up to write \([0-9]*\),.*/ seqno=\1/p' "$Waits" 2>/dev/null)"
   else
     say 'data none'
@@ -37,7 +35,7 @@ values=$(sql "SHOW GLOBAL STATUS WHERE Variable_name LIKE 'wsrep_%'") || {
   fi
   [ ! -s "$Waits" ] || { say "$(cat "$Waits")"; exit 67; }
   # A server that waits for a primary component does not answer. After all members reboot, a node without `$Waits` shows no other sign.
-  if has_data; then
+  if has_uuid; then
     Peers=$(sed -n 's|^wsrep_cluster_address = gcomm://||p' "$Config" 2>/dev/null) Address=$(sed -n 's/^wsrep_node_address = //p' "$Config" 2>/dev/null)
     [ -z "$Peers" ] || others_answer || { say 'has data, and no member is healthy'; exit 67; }
   fi

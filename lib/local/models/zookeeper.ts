@@ -66,6 +66,11 @@ export const zookeeperModel = (site: Site): SoftwareModel => {
    */
   const join = async (run: Boot, ensemble: Ensemble, name: string): Promise<void> => {
     const { machine, isUnderWay } = run;
+    // A node looks for its ensemble only at the addresses of its group, and at those of `Join`.
+    const { Addresses = '', Join = '' } = run.software.settings;
+    const known = `${Addresses} ${Join}`.split(' ');
+    if (!ensemble.members.some(({ address }) => known.includes(address)))
+      throw new Error('no server answers');
     const isOwn = (member: Member) => member.name === name || member.address === machine.address;
     const listed = ensemble.members.find(isOwn);
     if (listed?.instance === machine.id && listed.votes) return;

@@ -15,7 +15,7 @@ const writeRows = (database: string) => `{
 
 /** The donor sends on port 4568 while the server still starts, so the first rows queue up there. */
 const startAndResetTransfer = (unit: string) => `since=$(date +%s)
-  systemctl start --no-block ${unit}
+  systemctl restart --no-block ${unit}
   until ss -Htn state established sport = :4568 | awk '$1 > 30000' | grep -q .; do sleep 0.02; done
   ss -tK state established sport = :4568
   until journalctl -u mariadb --since "@$since" | grep 'Receiving IST failed, node restart required'; do sleep 1; done`;

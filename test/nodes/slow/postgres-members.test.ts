@@ -11,6 +11,8 @@ import { staleData } from '../support/stale-data.js';
 const NONE = { lost: 0 };
 const CTL = 'patronictl -c /etc/patroni/config.yml';
 const SERVER = 'head -n 1 /data/postgres/data/postmaster.pid';
+/** `GET /config` answers from Patroni's last read of etcd (`do_GET_config` in api.py), so a change shows only after the next one. */
+const NEXT_READ = `since=$EPOCHSECONDS; until patroni-api patroni | jq -e ".dcs_last_seen > $since + 1" >/dev/null; do sleep 1; done`;
 const signal = (name: string) => `systemctl kill --kill-whom=main -s ${name} patroni`;
 
 /** Nodes have no route to a mirror. */
@@ -57,7 +59,7 @@ describeOnNodes('the members of a PostgreSQL cluster', () => {
     JSON.parse(
       await on(
         leader,
-        "patroni-secrets; patroni-api config | jq '[.postgresql.parameters.wal_keep_size, .member_slots_ttl]'",
+        `patroni-secrets; ${NEXT_READ}; patroni-api config | jq '[.postgresql.parameters.wal_keep_size, .member_slots_ttl]'`,
       ),
     );
   const setByHand = async (leader: string, keep: string, ttl: string) => {

@@ -41,6 +41,12 @@ const TABLE = `table bridge vpc {
   }
 }`;
 
+/**
+ * A peer that dies during a TLS handshake looks like one that accepts plaintext, so `port_of` in etcdctl.sh tries its other TLS port.
+ * That packet is dropped as on EC2, which costs one check of a peer that is down anyway.
+ */
+const ETCD_FALLBACK = ' tcp 2378';
+
 export interface SecurityGroups {
   /** Puts an instance into its group's security group. Call it before each boot. An instance of no group accepts everything. */
   assign(instance: Pick<InstanceSight, 'privateIp' | 'tags' | 'userData'>): Promise<void>;
@@ -85,8 +91,8 @@ export async function securityGroups(
       await applied;
     },
     dropped: async () =>
-      [...(await nft('list set bridge vpc dropped')).matchAll(/([0-9.]{7,15}) \. (\w+) \. (\d+)/g)].map(
-        ([, ...destination]) => destination.join(' '),
-      ),
+      [...(await nft('list set bridge vpc dropped')).matchAll(/([0-9.]{7,15}) \. (\w+) \. (\d+)/g)]
+        .map(([, ...destination]) => destination.join(' '))
+        .filter((destination) => !destination.endsWith(ETCD_FALLBACK)),
   };
 }
