@@ -8,6 +8,7 @@ import { COMMANDS } from '../support/cluster-commands.js';
 import { leaderGroup } from '../support/leader-group.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
+import { ALIAS, publishImage } from '../support/scenario/scenario-images.js';
 import {
   etcd,
   found,
@@ -135,6 +136,17 @@ describe("a group's only member is kept", () => {
     isolate(world, only);
     await expectKept(world, only);
   });
+
+  story(
+    'while a restart with a newer image waits for that key',
+    lone({ run: { ImageId: ALIAS } }),
+    async (world, only) => {
+      publishImage(world);
+      await world.api('Group.Restart', { ID });
+      isolate(world, only);
+      await expectKept(world, only);
+    },
+  );
 
   story('while the parameter names another cluster', lone(), async (world, only) => {
     await writeParameter(world, ID, 'cluster', 'ffffffffffffffff');

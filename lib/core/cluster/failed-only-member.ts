@@ -1,6 +1,7 @@
 /** When a group's only member is repaired like a pet (docs/internals/protocol/clusters.md#clusters-of-one). */
 
 import { type InstanceRecord, isPresent, wasHealthy } from '../member/instance.js';
+import { differsFromDeclared } from '../member/outdated.js';
 import type { ClusterIdentity } from './identity.js';
 import { type ClusterFacts, losesData } from './without-list.js';
 
@@ -11,7 +12,7 @@ export const onlyMember = ({ revision, records }: ClusterFacts): InstanceRecord 
 };
 
 /**
- * Whether a successor would resume the member's data with the same config. With another config, a release that waits for
+ * Whether a successor would resume the member's data with the same config and image. Otherwise a release or a refresh that waits for
  * `AllowQuorumLoss` would reach the only volume. With another ID in the cluster's parameter, the successor would set the data aside.
  */
 export const resumesUnchanged = (
@@ -20,5 +21,5 @@ export const resumesUnchanged = (
 ): boolean =>
   wasHealthy(member) &&
   !losesData(facts, member) &&
-  member.configHash === facts.revision.spec.configHash &&
+  !differsFromDeclared(member, facts.group) &&
   facts.identity?.conflict === undefined;
