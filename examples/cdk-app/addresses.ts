@@ -71,6 +71,7 @@ class Relays extends Stack {
             Init: [
               '#!/bin/bash',
               'until dnf install -y nginx; do sleep 5; done',
+              "printf '[Unit]\\nStartLimitIntervalSec=10min\\n[Service]\\nRestart=always\\n' | install -Dm644 /dev/stdin /etc/systemd/system/nginx.service.d/restart.conf",
               'systemctl enable --now nginx',
             ],
           },

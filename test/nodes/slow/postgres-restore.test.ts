@@ -1,6 +1,7 @@
 import { PutParameterCommand } from '@aws-sdk/client-ssm';
 import { expect, it } from 'vitest';
 import { describeOnNodes } from '../support/describe-on-nodes.js';
+import { killAndAwaitRestart } from '../support/kill-unit.js';
 import { leaderCluster } from '../support/leader-cluster.js';
 import { ETCDCTL, POSTGRES } from '../support/leader-examples.js';
 import { STACK } from '../support/real-world.js';
@@ -19,12 +20,25 @@ describeOnNodes('PostgreSQL through its first year', () => {
   const succeeds = (id: string, script: string) =>
     cluster.world().until(script, async () => (await cluster.world().exec(id, script)).exitCode === 0, 60);
 
-  /** Takes a snapshot that has the table `orders`, and then drops the table. */
+  /** The publisher refuses, so each attempt of the subscription shows in the log. */
+  const SUBSCRIBE = `create subscription feed connection 'host=127.0.0.1 port=1' publication feed with (connect = false);
+    alter subscription feed enable`;
+  const expectUnsubscribed = async (id: string) => {
+    expect(await sql(id, 'select subenabled from pg_subscription')).toBe('f');
+    expect(await cluster.on(id, 'cat /var/log/holdfast.log; journalctl -u patroni')).not.toContain(
+      'to the publisher',
+    );
+  };
+
+  /** Takes a snapshot that has the table `orders` and a subscription, and then drops both. */
   const snapshotThenDrop = async (leader: string, source: string) => {
+    await sql(leader, SUBSCRIBE);
     await sql(leader, 'create table orders as select generate_series(1, 1000)');
     await succeeds(source, "cd /; runuser -u postgres -- psql shop -c 'select from orders'");
     const snapshot = await steps.snapshotOf(source);
     await sql(leader, 'drop table orders');
+    await sql(leader, 'alter subscription feed disable; alter subscription feed set (slot_name = none)');
+    await sql(leader, 'drop subscription feed');
     return snapshot;
   };
 
@@ -40,6 +54,7 @@ describeOnNodes('PostgreSQL through its first year', () => {
       await world.settle(clone, 200);
       for (const id of cluster.ids(clone)) expect(await sql(id, 'select count(*) from orders')).toBe('1000');
       const [seed = ''] = cluster.ids(clone);
+      for (const id of cluster.ids(clone)) await expectUnsubscribed(id);
       await sql(seed, 'delete from numbers');
 
       const logs = await Promise.all(
@@ -57,6 +72,14 @@ describeOnNodes('PostgreSQL through its first year', () => {
       expect(await cluster.settled()).toBe(leader);
       await steps.destroy(clone);
     });
+    expect([lost, cluster.ids()]).toEqual([0, before]);
+  });
+
+  it('restarts Patroni on the same instance after SIGKILL', async () => {
+    const before = cluster.ids();
+    const { lost } = await cluster.underWrites('killed', (leader) =>
+      cluster.on(replicaOf(leader), killAndAwaitRestart('patroni')),
+    );
     expect([lost, cluster.ids()]).toEqual([0, before]);
   });
 
@@ -155,6 +178,7 @@ describeOnNodes('PostgreSQL through its first year', () => {
     await steps.commitWithNewVolume(ID, { SnapshotId: snapshot });
     await cluster.settled();
     for (const id of cluster.ids()) expect(await sql(id, 'select count(*) from orders')).toBe('1000');
+    for (const id of cluster.ids()) await expectUnsubscribed(id);
     expect(await cluster.lines(POSTGRES.keys)).toEqual(expect.arrayContaining([...written]));
   });
 

@@ -6,6 +6,7 @@ import { type ClusterInUse, clusterInUse, ID } from './cluster-in-use.js';
 import { describeOnNodes } from './describe-on-nodes.js';
 import { cutPower } from './failed-host.js';
 import { healthyAfterBoot } from './healthy-after-boot.js';
+import { killAndAwaitRestart } from './kill-unit.js';
 import type { RealWorldOptions } from './real-world.js';
 import type { Store } from './software.js';
 import { bareImage, retiredBackports, softwareImageWith } from './test-image.js';
@@ -33,6 +34,8 @@ export interface Subject {
   readonly afterShutdown?: string;
   /** Succeeds on a member that has installed its software at boot. */
   readonly afterInstall: string;
+  /** The unit that systemd restarts when its server is killed. */
+  readonly unit?: string;
   /** Absent if the software is the user's. */
   readonly server?: Packaged;
 }
@@ -40,6 +43,7 @@ export interface Subject {
 export type MachineEvent =
   | 'power cut after joining'
   | 'power cut of all'
+  | 'server killed'
   | 'upgrade'
   | 'reboot one'
   | 'reboot all'
@@ -60,7 +64,7 @@ const UNCLEAN = /Failed with result|timed out|Killing process|remains running|Fa
  * @param only the events to play; all when absent.
  */
 export const machineEvents = (subject: Subject, only?: readonly MachineEvent[]): void => {
-  const { title, hasVolume, way, server } = subject;
+  const { title, hasVolume, way, server, unit } = subject;
   const plays = (name: MachineEvent) => only === undefined || only.includes(name);
   describeOnNodes(`machine events: ${title}`, () => {
     let cluster: ClusterInUse;
@@ -119,6 +123,11 @@ export const machineEvents = (subject: Subject, only?: readonly MachineEvent[]):
           for (const id of ids()) expect(await cluster.on(id, `find ${mount} -name '*.old-*'`)).toBe('');
       },
     );
+
+    if (unit !== undefined)
+      event('server killed', 'restarts its server after SIGKILL', () =>
+        keepingMembers(() => cluster.on(first(), killAndAwaitRestart(unit))),
+      );
 
     it("serves from its own data on an image where the software's service is enabled", () =>
       cluster.underWrites(way, healthy));

@@ -136,6 +136,7 @@ echo '{"bridge": "none", "iptables": false, "ip6tables": false}' >/etc/docker/da
 
 export const SWARM_EVENTS: Subject = {
   title: 'swarm',
+  unit: 'docker',
   prepare: () => ({
     store: { ...NUMBERS, flavor: 'swarm/manager', role: 'manager', properties: { Cluster: ID } },
   }),
@@ -187,6 +188,7 @@ export const SWARM_WORKER_EVENTS: Subject = {
 
 export const ETCD_EVENTS: Subject = {
   title: 'etcd',
+  unit: 'holdfast-etcd',
   prepare: () => ({ store: ETCD }),
   hasVolume: true,
   way: 'encrypted',
@@ -198,6 +200,7 @@ export const ETCD_EVENTS: Subject = {
 
 export const ZOOKEEPER_EVENTS: Subject = {
   title: 'zookeeper',
+  unit: 'holdfast-zookeeper',
   prepare: () => ({ store: ZOOKEEPER }),
   hasVolume: true,
   way: 'encrypted',
@@ -209,6 +212,7 @@ export const ZOOKEEPER_EVENTS: Subject = {
 
 export const GALERA_EVENTS: Subject = {
   title: 'mysql',
+  unit: 'mariadb',
   prepare: () => ({ store: GALERA }),
   hasVolume: true,
   way: 'encrypted',
