@@ -1,9 +1,21 @@
 import type { FlavorRegistry } from '../ports/flavor.js';
+import { namedInstancePlugin } from './plugin-instance.js';
 
-/** Whether the members of a group have data: on volumes, or in a cluster with a quorum. The properties may contain tokens. */
+/** Whether the members of a group have data: on volumes, in a cluster with a quorum, or as pets that get snapshots. The properties may contain tokens. */
 const hasData = (properties: unknown, flavors: FlavorRegistry): boolean =>
   Object.keys(Object(properties).Instance?.Properties?.Volumes ?? {}).length > 0 ||
-  hasQuorum(properties, flavors);
+  hasQuorum(properties, flavors) ||
+  getsSnapshots(properties, flavors);
+
+/** `hasQuorum` has covered a flavor that a token hides. */
+const getsSnapshots = (properties: unknown, flavors: FlavorRegistry): boolean => {
+  const { Allocation, Backup, Ephemeral, Flavor } = Object(properties);
+  if (!Allocation?.LogicalIDs?.length || Backup?.Snapshots === false || Ephemeral === true) return false;
+  return (
+    namedInstancePlugin(Object(properties)) === undefined &&
+    flavors.find(String(Flavor?.Plugin))?.keepsVolumes?.(Flavor.Properties ?? {}) === true
+  );
+};
 
 const hasQuorum = (properties: unknown, flavors: FlavorRegistry): boolean => {
   const { Plugin, Properties = {} } = Object(Object(properties).Flavor);

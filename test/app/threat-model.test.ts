@@ -60,7 +60,8 @@ describe('a reader', () => {
       'Group.ReplaceInstances': { ID: 'web', Instances: ['i-1'] },
     };
     expect(servedBy('read', { Pretend: true }).sort()).toEqual(
-      [...READING, ...Object.keys(pretended)].sort(),
+      // A scenario of restores pretends `Volume.Restore` as a reader.
+      [...READING, ...Object.keys(pretended), 'Volume.Restore'].sort(),
     );
     for (const [method, params] of Object.entries({ ...pretended, 'Group.DescribeUpdate': { Spec } })) {
       const request = {

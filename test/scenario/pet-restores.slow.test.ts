@@ -39,6 +39,11 @@ describe('a restore', () => {
       expect(flat(asked.text)).toMatch(
         new RegExp(`data of 2026-01-01T00:0.*stays on ${old.join(', ')}.*Revision 1.*give --yes`),
       );
+      const since = pets.world.seen.length;
+      await pets.world.api('Volume.Restore', { ID, From: [snapshot], Pretend: true }, { alias: 'read' });
+      expect(
+        pets.world.seen.slice(since).filter(({ operation }) => !/^(Describe|Get|Query)/.test(operation)),
+      ).toEqual([]);
       expect((await pets.world.record(ID)).restores).toBeUndefined();
       const began = pets.world.now();
       expect(await restore(pets, snapshot)).toMatchObject({ exitCode: 0 });
@@ -157,7 +162,10 @@ describe('a restore', () => {
       await pets.world.api('Group.Thaw', { ID });
       await pets.replacementOf(pet);
       await untilServed(pets, 'bad');
-      expect(await pets.told('volume.failed')).toEqual([expect.stringContaining('InvalidSnapshot.NotFound')]);
+      expect(await pets.told('volume.not-restored')).toEqual([
+        expect.stringContaining('cancelled'),
+        expect.stringContaining('InvalidSnapshot.NotFound'),
+      ]);
     },
   );
 

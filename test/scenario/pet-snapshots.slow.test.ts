@@ -1,7 +1,9 @@
 import { describe, expect } from 'vitest';
 import { groupId } from '../../lib/core/base/ids.js';
+import { ENVIRONMENT } from '../../lib/core/deployment.js';
 import { destroy } from '../support/scenario/scenario-destroys.js';
-import { ID, onEc2, type Pets, petStory } from '../support/scenario/scenario-snapshots.js';
+import { ID, onEc2, type Pets, petDocument, petStory } from '../support/scenario/scenario-snapshots.js';
+import { stackResource } from '../support/scenario/scenario-stack.js';
 
 const ROOT_ONLY = { volumes: {} };
 const NEW_IMAGE = { ImageId: 'ami-0def' };
@@ -60,7 +62,7 @@ describe("a pet's schedule", () => {
     await pets.start({ properties: { Backup: { Snapshots: false } } });
     const { store } = pets.world.plane;
     await pets.commit();
-    // The previous release has handled that commit, so it has left no timer and no mark.
+    // A reconciler without snapshots has handled that commit, so it has left no timer and no mark.
     const stop = pets.world.before(({ function: name }) => {
       if (name === 'reconcile') pets.world.crash({ function: 'reconcile', call: 1, when: 'before' });
     });
@@ -90,7 +92,10 @@ describe("a pet's schedule", () => {
     {},
   );
 
-  petStory('needs Abandon to cover a shorter time', async (pets) => {
+  petStory('is stated in the first plan, and needs Abandon to cover a shorter time', async (pets) => {
+    expect((await pets.commit()).Plan).toMatch(
+      /snapshot every 6h .* keeps 28: about \$0.05 a month for each written GiB/,
+    );
     await pets.start();
     await expect(pets.commit({ properties: every10m(28) })).rejects.toThrow(
       '"Abandon": ["28 snapshots every 360m"]',
@@ -250,4 +255,46 @@ describe('the termination of a pet without Volumes', () => {
       expect(new Set(disks).size).toBeLessThanOrEqual(3);
     },
   );
+});
+
+describe('a deployment that waits for a snapshot', () => {
+  petStory(
+    'names the snapshot when it times out, and its rollback completes',
+    async (pets) => {
+      const spec = petDocument(ROOT_ONLY);
+      const send = stackResource(pets.world, 'Prod/Db', spec, { Wait: 'true' });
+      expect(await send('Create')).toMatchObject({ Status: 'SUCCESS' });
+      await pets.minutes(3);
+      const pet = pets.instance();
+      pets.world.faults.add({ kind: 'slow-snapshot', ms: 3_600_000 });
+      const { Status, Reason } = await send('Update', {
+        spec: petDocument({ ...ROOT_ONLY, run: NEW_IMAGE }),
+        timeoutSeconds: 300,
+      });
+      expect([Status, Reason]).toEqual([
+        'FAILED',
+        expect.stringContaining(pets.snapshots()[1]?.id ?? 'a snapshot'),
+      ]);
+      const since = pets.world.now();
+      expect(await send('Update', { spec, rollsBack: true })).toMatchObject({ Status: 'SUCCESS' });
+      expect([pets.instance(), pets.world.now() - since < 120_000]).toEqual([pet, true]);
+    },
+    { allows: () => true },
+  );
+});
+
+describe('a control plane that only observes', () => {
+  petStory('lists snapshots, and takes, deletes and restores none', async (pets) => {
+    await pets.start({ properties: every10m(1) });
+    await pets.world.api('Group.Freeze', { ID, Reason: 'keep both sets' });
+    await pets.minutes(12);
+    await pets.world.api('Group.Thaw', { ID });
+    pets.world.plane.redeploy({ [ENVIRONMENT.observeOnly]: 'true' });
+    const before = pets.snapshots();
+    await pets.minutes(45);
+    expect([before.length, pets.snapshots(), pets.alarms()]).toEqual([2, before, []]);
+    expect((await pets.holdfast('volume snapshots')).text).toContain(before[0]?.id);
+    for (const line of [`snapshot ${ID}`, `restore ${ID} ${before[0]?.id} --yes`])
+      expect((await pets.holdfast(`volume ${line}`)).text).toContain('only observes');
+  });
 });

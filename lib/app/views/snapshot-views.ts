@@ -1,9 +1,9 @@
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { type InstanceRecord, isPresent } from '../../core/member/instance.js';
+import type { SetReason, TakenSet } from '../../core/member/member-snapshots.js';
 import { VOLUME_TAG } from '../../core/member/tags.js';
 import type { GroupSpec } from '../../core/spec/group-spec.js';
-import type { TakenSet } from '../../core/volumes/snapshot-schedule.js';
-import type { SetReason, SnapshotSet, SnapshotState } from '../../core/volumes/snapshots.js';
+import type { SnapshotSet, SnapshotState } from '../../core/volumes/snapshots.js';
 import type { VolumeRecord } from '../../core/volumes/volume.js';
 import { iso } from '../api/iso.js';
 

@@ -107,9 +107,7 @@ const requireExchanged = async (target: Target, { ID, Pet, Names, Replaces }: Re
   );
   if (Names.every((name) => own.some(({ Name }) => Name === name))) return;
   const { Events } = await target.call('Group.Events', { ID });
-  const end = Events.findLast(
-    ({ Event, Reason }) => Event.startsWith('volume.') && Reason.startsWith(`the restore of ${Pet} `),
-  );
+  const end = Events.findLast(({ Event }) => Event === 'volume.not-restored');
   throw new Failure(
     'Refused',
     end?.Reason ?? `the restore of ${Pet} has ended, and its volumes stay as they were`,

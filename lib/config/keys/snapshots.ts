@@ -70,7 +70,7 @@ export const snapshotMistakes = (
   return message ? [{ path: ['Backup', 'Snapshots'], message }] : [];
 };
 
-/** The default is never written into a document, so the previous release can still load it. `facts` is absent for an instance plugin. */
+/** The default is never written into a document, so it survives the rollback of an upgrade. `facts` is absent for an instance plugin. */
 export const toSnapshots = (
   written: z.infer<typeof snapshotsSchema> | undefined,
   facts: SnapshotFacts | undefined,

@@ -11,7 +11,9 @@ export const hasClusterOnRootDisks = ({ quorum, volumes = [] }: Revision): boole
  */
 export const whyKeptInCleanup = (revision: Revision): string | undefined => {
   if (revision.spec.protect) return 'it is protected';
-  return hasClusterOnRootDisks(revision) && getAt(revision.properties, ['Protect']) !== false
-    ? "its cluster's data is on no volume"
+  if (getAt(revision.properties, ['Protect']) === false) return undefined;
+  if (hasClusterOnRootDisks(revision)) return "its cluster's data is on no volume";
+  return revision.spec.snapshots && revision.volumes === undefined
+    ? "its pets' data is on no volume"
     : undefined;
 };

@@ -71,11 +71,8 @@ const advance = (before: Rollout, input: AdvanceInput): Advanced => {
   const isFrozen = freezeInForce(group, now) !== undefined;
   const closed = before.opportunistic ? undefined : closedWindow(observed.window, now);
   const awaitsSnapshot = group.status.waits?.some(({ reason }) => reason === 'snapshot') === true;
-  const timed = withoutImposedWaits(
-    before,
-    isFrozen || closed !== undefined || awaitsSnapshot,
-    instantOf(now),
-  );
+  const isImposed = isFrozen || closed !== undefined || awaitsSnapshot;
+  const timed = withoutImposedWaits(before, isImposed, instantOf(now));
   const failing = countFailures(timed, judged(timed, input), group, isFrozen, input.revision);
   const counted = withProgress(isFrozen || closed ? failing : withLaunchCheck(failing, input), input);
   const trouble = troubleOf(counted, spec, observed, now);

@@ -247,6 +247,8 @@ describe('parseFaultRule', () => {
       { kind: 'slow-address-release', ms: 1 },
       { kind: 'slow-volume-release', ms: 1 },
       { kind: 'attach-sticks' },
+      { kind: 'snapshot-fails' },
+      { kind: 'slow-snapshot', ms: 1 },
       { kind: 'volume-fails', times: 1 },
       { kind: 'command-lost', chance: 0.5 },
       { kind: 'command-late', ms: 120_000, chance: 0.5 },

@@ -8,7 +8,7 @@ import { fillQueue } from '../../../lib/local/sqs/fill-queue.js';
 import { queueUrl } from '../../../lib/local/sqs/local-sqs.js';
 import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 import { HOOK_FUNCTION, OWN_INTERFACES } from '../../support/scenario/scenario-template.js';
-import type { World } from '../../support/world.js';
+import { START, type World } from '../../support/world.js';
 import type { Work } from './work.js';
 
 type More = NonNullable<Parameters<typeof cattle>[2]>;
@@ -57,6 +57,11 @@ const hasReplaced =
   (id, world, members) =>
     running(id, world).length === members.length &&
     running(id, world).filter((it) => !members.includes(it.id)).length === count;
+
+const withSnapshots = (id: string) =>
+  pets(id, ['a'], { properties: { Backup: { Snapshots: { Every: '10m', Keep: 1 } } } });
+const snapshotsOf = (id: string, world: World) =>
+  world.cloud.ec2.snapshots().filter(({ tags }) => tags['infrakit.group'] === id);
 
 const rollout = (size: number, spec: (id: string, run: More['run'] & object, world: World) => SpecDocument) =>
   ({
@@ -292,6 +297,39 @@ export const FEATURE_WORKS: Readonly<Record<string, Work>> = {
     isDone: (id, world) =>
       world.cloud.ec2.volumes().filter((it) => it.tags['infrakit.group'] === id && it.state === 'in-use')
         .length === 2,
+  },
+  expiry: {
+    needs: /CreateSnapshots/,
+    prepare: async (world) => {
+      await world.commit(withSnapshots('expiry'));
+      await world.advance(3 * 60);
+    },
+    begin: () => {},
+    // The first set expires after the second has completed, which no work waits for.
+    isDone: (id, world) =>
+      snapshotsOf(id, world).some(({ at, state }) => at > START + 5 * 60_000 && state === 'completed'),
+  },
+  snapshot: {
+    needs: anyOf(ROLLING, 'Snapshots'),
+    before: (id) => pets(id, ['a']),
+    begin: (id, world) => world.commit(pets(id, ['a'], { run: { ImageId: NEW } })),
+    isDone: hasReplaced(1),
+    terminates: 1,
+  },
+  restore: {
+    needs: anyOf(REPLACING, 'Volume|CreateTags'),
+    before: (id) => withDisk(id, 10, ['a']),
+    begin: (ID, world) => {
+      const { id } = world.cloud.ec2.volumes().find(({ tags }) => tags['infrakit.group'] === ID) ?? {
+        id: '',
+      };
+      return world.api('Volume.Restore', { ID, From: [world.others.snapshotVolume(id)] });
+    },
+    isDone: (id, world) =>
+      world.cloud.ec2
+        .volumes()
+        .some((it) => it.tags['infrakit.group'] === id && it.snapshot && it.state === 'in-use'),
+    terminates: 1,
   },
   warm: {
     startsWarm: true,

@@ -78,7 +78,9 @@ async function checkGroups(world: World, plane: Plane, exceptions: Exceptions): 
         await drainsOf(world, plane, group),
       );
     }
-    const restored = world.cloud.ec2.volumes().filter(({ tags }) => tags['holdfast.restored'] !== undefined);
+    const restored = world.cloud.ec2
+      .volumes()
+      .filter(({ tags, snapshot }) => snapshot ?? tags['holdfast.restored']);
     checkSlots(
       id,
       entries,

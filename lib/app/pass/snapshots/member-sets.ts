@@ -3,15 +3,15 @@
 import { contentHash } from '../../../core/base/content-hash.js';
 import type { InstanceId } from '../../../core/base/ids.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
+import type { MemberSnapshots, SetReason } from '../../../core/member/member-snapshots.js';
 import { clipped } from '../../../core/text/issue-path.js';
 import {
   canSnapshot,
   disksOfSet,
   firstSetAt,
   hasYoungDisks,
-  type MemberSnapshots,
 } from '../../../core/volumes/snapshot-schedule.js';
-import { type SetReason, type SnapshotPolicy, setName } from '../../../core/volumes/snapshots.js';
+import { type SnapshotPolicy, setName } from '../../../core/volumes/snapshots.js';
 import type { Snapshots } from '../../../ports/snapshots.js';
 import { type PassState, saveEvents } from '../pass-state.js';
 

@@ -44,7 +44,7 @@ const advance = async (state: PassState, restore: PetRestore): Promise<void> => 
     await saveRestore(state, restore, undefined);
     const sources = parts.map(({ from }) => from).join(', ');
     const why = `the restore of ${slot} from ${sources} has ended, and its volumes stay as they were: ${failed.why}`;
-    await publishEvent(state, 'volume.failed', why, { what: `restore-${slot}-${now}` });
+    await publishEvent(state, 'volume.not-restored', why, { what: `restore-${slot}-${now}` });
     return;
   }
   if (missing.length > 0) {

@@ -122,9 +122,13 @@ const deleteExpired = async (state: PassState, expired: readonly SnapshotDescrip
     if (!hasTimeFor(state, SNAPSHOT_CALL_MS)) return;
     if ((await runtime.store.read(group.id))?.intent !== group.intent) return;
     const answer = await runtime.snapshots.remove(id);
-    const outcome = answer.kind === 'taken' ? 'deleted' : answer.reason;
-    runtime.log.info('a snapshot has expired', { group: group.id, snapshot: id, outcome });
-    if (answer.kind === 'later') return;
+    if (answer.kind === 'taken')
+      runtime.log.info('a snapshot has expired', { group: group.id, snapshot: id });
+    else if (answer.kind === 'later') return;
+    else
+      await publishEvent(state, 'snapshot.failed', `${id} has expired, but stays: ${answer.reason}`, {
+        what: id,
+      });
   }
 };
 
