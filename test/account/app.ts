@@ -32,10 +32,16 @@ if (typeof network === 'string') {
 }
 const petInterface: unknown = app.node.tryGetContext('petInterface');
 const volumeKey: unknown = app.node.tryGetContext('volumeKey');
+const volumeKeys = typeof volumeKey === 'string' ? [Key.fromKeyArn(plane, 'VolumeKey', volumeKey)] : [];
+if (typeof network === 'string') {
+  const petKey = new Key(plane, 'PetKey', { removalPolicy });
+  volumeKeys.push(petKey);
+  new CfnOutput(plane, 'PetKeyArn', { value: petKey.keyArn });
+}
 const controlPlane = new ControlPlane(plane, 'ControlPlane', {
   ...{ name: stackName, outputPrefix: '', bundles, removalPolicy, nodeRoles },
   networkInterfaces: typeof petInterface === 'string' ? [petInterface] : [],
-  volumeKeys: typeof volumeKey === 'string' ? [Key.fromKeyArn(plane, 'VolumeKey', volumeKey)] : [],
+  volumeKeys,
 });
 // CloudFormation then schedules the key's deletion, also after a failed or killed run.
 controlPlane.secretsKey.applyRemovalPolicy(removalPolicy);

@@ -23,6 +23,10 @@ const FULL_COSTS: readonly Cost[] = [
     what: 'a pet whose volume grows, for a quarter of an hour',
     usd: 0.25 * (INSTANCE_HOUR + (2 * 0.08) / 730),
   },
+  {
+    what: 'an instance for half an hour, and 10 GiB of snapshots for four hours',
+    usd: 0.5 * INSTANCE_HOUR + (4 * 10 * 0.05 + 15 * 0.08) / 730,
+  },
   { what: 'a StatefulGroup of four for half an hour', usd: 2 * (INSTANCE_HOUR + 0.08 / 730) },
   { what: 'a load balancer for five hours', usd: 5 * 0.0225 },
   // A t3.small costs $0.0208 an hour. A NAT gateway costs $0.045 for each hour begun and for each GB, and its address $0.005.
@@ -37,7 +41,7 @@ const FULL_COSTS: readonly Cost[] = [
   { what: 'three NAT gateways', usd: 3 * (0.045 + 0.005) + 0.045 },
   // AWS Fault Injection Service: ten cents for a minute of an action, and EC2 gives two minutes of notice.
   { what: 'the interruption of a Spot instance', usd: 0.2 },
-  { what: 'alarms, metrics and keys for as long', usd: (2 * 3 + 4) / 730 },
+  { what: 'alarms, metrics and keys for as long', usd: (2 * 3 + 8) / 730 },
 ];
 
 export const costsOf = (full: boolean): readonly Cost[] => (full ? [...COSTS, ...FULL_COSTS] : COSTS);

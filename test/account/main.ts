@@ -32,6 +32,7 @@ const planText = ({ stack, instanceType, idleMinutes, full }: Options, where: st
   const costs = costsOf(full);
   const more = `
   cancel a deployment while it creates a group
+  terminate an instance while its snapshots are pending, and ask other open questions on snapshots
   put an instance behind a load balancer, and terminate it
   launch one on Spot, and have EC2 take it back
   found three members of etcd, roll them, and terminate one
@@ -48,9 +49,9 @@ const planText = ({ stack, instanceType, idleMinutes, full }: Options, where: st
   terminate an instance with stop protection, and fill its root disk
   launch a pet on an existing network interface, with Debian 13 and InstallSsmAgent
   write a file on its encrypted volume, and read it after a replacement, a reboot and a larger VolumeSize
-  make that pet's kernel panic, and time its forced termination${full ? production : ''}
+${full ? '  take a snapshot of that volume, overwrite the file, restore the snapshot, and read the file back\n' : ''}  make that pet's kernel panic, and time its forced termination${full ? production : ''}
   remove all of that, and write what it saw to a file
-It takes about ${full ? 'four hours' : 'an hour and a half'} and costs at most $${dollars(costs).toFixed(2)}:
+It takes about ${full ? 'four and a half hours' : 'an hour and a half'} and costs at most $${dollars(costs).toFixed(2)}:
 ${costs.map(({ what, usd }) => `  ${what}: $${usd.toFixed(3)}`).join('\n')}
 Nothing was changed. To do it, add --yes-this-costs-money.`;
 };

@@ -7,8 +7,10 @@ import {
   secondsUntilEvent,
   timeOf,
 } from './look-back.js';
+import { RESTORE_BELIEFS } from './pet.js';
 import { PRODUCTION_BELIEFS } from './production.js';
 import { PROTECTION_BELIEF } from './protection.js';
+import { SNAPSHOT_QUESTIONS } from './snapshot-questions.js';
 import { GROWTH_BELIEFS } from './volume-growth.js';
 
 /** What only `--full` can see, in the order of its life. */
@@ -30,6 +32,7 @@ export const MORE_BELIEFS: readonly Belief[] = [
     seen: ({ answers }) => answers.instancesAfterCancel,
   },
   ...GROWTH_BELIEFS,
+  ...SNAPSHOT_QUESTIONS,
   {
     name: 'target group',
     says: 'an instance is healthy in a target group within six minutes after its group was committed',
@@ -191,5 +194,6 @@ export const MORE_BELIEFS: readonly Belief[] = [
     seen: ({ answers }) => answers.interfacesAfterShrink,
   },
   PROTECTION_BELIEF,
+  ...RESTORE_BELIEFS,
   ...PRODUCTION_BELIEFS,
 ];

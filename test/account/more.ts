@@ -23,6 +23,7 @@ import {
 } from './life.js';
 import { watchStackOf } from './names.js';
 import { ask } from './questions.js';
+import { askOfSnapshots, DISKS } from './snapshot-questions.js';
 import { outputOf } from './stacks.js';
 import { startExperiment } from './start-experiment.js';
 import { GROWING, playGrowth } from './volume-growth.js';
@@ -32,7 +33,7 @@ const REGISTRY = 'registry';
 /** An experiment takes a minute to begin, and EC2 waits for two. */
 const LONGEST_INTERRUPTION_MS = 600_000;
 
-/** What `--full` adds: a growing volume, a load balancer, Spot, an ensemble, then the release before and this one again, while the group of the life goes on. */
+/** What `--full` adds: a growing volume, questions on snapshots, a load balancer, Spot, an ensemble, then the release before and this one again, while the group of the life goes on. */
 export async function playMore(life: Life): Promise<void> {
   const { clients, plane, stack, trail } = life;
   const committed: string[] = [];
@@ -43,6 +44,7 @@ export async function playMore(life: Life): Promise<void> {
     await destroy(life, group);
   };
   await part(GROWING, async () => playGrowth(life, (await placeOf(life, 1)).subnet));
+  await part(DISKS, () => askOfSnapshots(life));
   const targets =
     isDeployed(trail, 'balancer') &&
     (await outputOf(clients.cloudformation, watchStackOf(stack), 'TargetGroup'));

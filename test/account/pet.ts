@@ -24,24 +24,39 @@ import { documentOf, LEDGER as GROUP } from './names.js';
 import { type Expected, inspectScript, KEPT, type Sight, sightOf, verdictOn } from './pet-file.js';
 import { ask, askByDocument, onlineNode } from './questions.js';
 import { runScript } from './run-script.js';
+import { outputOf } from './stacks.js';
 
 const ATTACHED = 'attached';
+const RESTORED = "from the snapshot, with the customer's key";
 const LARGER_GIB = 2;
 const POLL_MS = 10_000;
 /** The longest wait for a reboot, for EC2's change of the volume, or for the file system to follow. */
 const LONGEST_MS = 600_000;
 
-/** A file on a pet's volume goes through a replacement, a reboot and a larger `VolumeSize`. Then its kernel dies, and the group is destroyed. */
-export async function playPet(life: Life, networkInterface: string): Promise<void> {
-  const declare = (sizeGib: number) => commit(life, GROUP, ledgerDocument(life, networkInterface, sizeGib));
-  await unlessDenied(life.trail, `group ${GROUP}`, () => followFile(life, declare));
+/**
+ * A file on a pet's volume goes through a replacement, a reboot and a larger `VolumeSize`. Then its kernel dies, and the group is
+ * destroyed. With `full`, the volume has a customer managed key, and is also restored from a snapshot.
+ */
+export async function playPet(
+  life: Life,
+  networkInterface: string,
+  { full }: { readonly full: boolean },
+): Promise<void> {
+  const key = full ? await outputOf(life.clients.cloudformation, life.stack, 'PetKeyArn') : undefined;
+  const declare = (sizeGib: number) =>
+    commit(life, GROUP, ledgerDocument(life, networkInterface, sizeGib, key));
+  await unlessDenied(life.trail, `group ${GROUP}`, () => followFile(life, declare, { restores: full }));
   if (!(await life.plane.call('Group.List', {})).Groups.some(({ ID }) => ID === GROUP)) return;
   await keepHistory(life, GROUP);
   await destroy(life, GROUP);
   await untilDestroyed(life, GROUP);
 }
 
-async function followFile(life: Life, declare: (sizeGib: number) => Promise<void>): Promise<void> {
+async function followFile(
+  life: Life,
+  declare: (sizeGib: number) => Promise<void>,
+  { restores }: { readonly restores: boolean },
+): Promise<void> {
   const text = randomUUID();
   let last: Sight | undefined;
   /** Inspects the pet until it is as expected. A node that has never printed a result is not waited for. */
@@ -82,10 +97,41 @@ async function followFile(life: Life, declare: (sizeGib: number) => Promise<void
   });
   await step(life, 'volume growth', `its volume is enlarged to ${LARGER_GIB} GiB`, async () => {
     await declare(LARGER_GIB);
-    await ask(life, 'sizeAfterGrowth', () => until(life, () => sizeOf(life), LARGER_GIB));
+    await ask(life, 'sizeAfterGrowth', () =>
+      until(life, async () => (await volumeOf(life))?.Size, LARGER_GIB),
+    );
     await check('fileAfterGrowth', { instance, aboveGib: 1 });
   });
+  if (restores)
+    await unlessDenied(life.trail, 'the restore of a pet', async () => {
+      await restoreEarlierFile(life);
+      await check('fileAfterRestore', {});
+    });
   await askDeadMachine(life, GROUP);
+}
+
+/** Takes a set, overwrites the file, and restores the set. */
+async function restoreEarlierFile(life: Life): Promise<void> {
+  const { clients, plane } = life;
+  await step(life, 'snapshot', 'a snapshot of it is taken', () =>
+    plane.holdfast('volume', 'snapshot', GROUP),
+  );
+  const { Sets } = await plane.call('Volume.Snapshots', { ID: GROUP });
+  const snapshot = Sets.find(({ Reason }) => Reason === 'manual')?.Snapshots[0]?.ID ?? '';
+  await askByDocument(life, 'fileOverwritten', async () => {
+    const text = randomUUID();
+    return verdictOn(await inspect(life, text), { text });
+  });
+  await step(life, 'restore', 'its file is overwritten, and the snapshot is restored', () =>
+    plane.holdfast('volume', 'restore', GROUP, snapshot, '--yes'),
+  );
+  await ask(life, 'restoredVolume', async () => {
+    const { SnapshotId, KmsKeyId } = (await volumeOf(life)) ?? {};
+    if (SnapshotId !== snapshot) return `from ${SnapshotId || 'no snapshot'}`;
+    return KmsKeyId === (await outputOf(clients.cloudformation, life.stack, 'PetKeyArn'))
+      ? RESTORED
+      : `with the key ${KmsKeyId}`;
+  });
 }
 
 /** Asks until the answer is `wanted` or the time is up. @returns the last answer. */
@@ -112,12 +158,13 @@ async function inspect(life: Life, text?: string): Promise<Sight | undefined> {
   }
 }
 
-async function sizeOf({ clients, plane }: Life): Promise<number | undefined> {
+/** The volume that is attached to the pet. */
+async function volumeOf({ clients, plane }: Life) {
   const Filters = [
     { Name: 'attachment.instance-id', Values: [...(await membersOf(plane, GROUP))] },
     { Name: 'tag-key', Values: [VOLUME_TAG] },
   ];
-  return (await clients.ec2.send(new DescribeVolumesCommand({ Filters }))).Volumes?.[0]?.Size;
+  return (await clients.ec2.send(new DescribeVolumesCommand({ Filters }))).Volumes?.[0];
 }
 
 const ON_NODE = 'a command on the pet that reads the file, the boot ID and the size of the file system';
@@ -194,4 +241,42 @@ export const PET_BELIEFS: readonly Belief[] = [
   },
   ...FILE_BELIEFS,
   ...DEAD_MACHINE_BELIEFS,
+];
+
+/** What only `--full` sees of the pet. */
+export const RESTORE_BELIEFS: readonly Belief[] = [
+  {
+    name: 'snapshot of a pet',
+    says: 'the control plane may take a set of a volume with a customer managed key, which completes within ten minutes',
+    source: 'Service Authorization Reference, CreateSnapshots; the time is an estimate for 2 GiB',
+    observed: 'from `volume snapshot` until it ends',
+    expected: { atMost: 600, unit: 's' },
+    seen: (trail) => secondsOf(trail, 'snapshot'),
+  },
+  {
+    name: 'restore of a pet',
+    says: 'a restored pet is healthy within fifteen minutes',
+    source: 'an estimate: the creation of a volume, and a replacement',
+    observed: 'from `volume restore` until it ends',
+    expected: { atMost: 900, unit: 's' },
+    seen: (trail) => secondsOf(trail, 'restore'),
+  },
+  {
+    name: 'restored volume',
+    says: 'the pet then has a volume from the snapshot, with the same key',
+    source: "EC2 API Reference, CreateSnapshot: a snapshot has its volume's encryption",
+    observed: 'DescribeVolumes',
+    expected: { is: RESTORED },
+    seen: ({ answers }) => answers.restoredVolume,
+  },
+  {
+    name: 'file after a restore',
+    says: 'the file that was overwritten after the snapshot has its earlier text',
+    source: 'EC2 API Reference, CreateSnapshots: a snapshot has the data that was written before it',
+    observed: ON_NODE,
+    expected: { is: KEPT },
+    // The earlier text proves nothing if the file was never overwritten.
+    seen: ({ answers }) =>
+      answers.fileOverwritten === KEPT ? answers.fileAfterRestore : answers.fileOverwritten,
+  },
 ];

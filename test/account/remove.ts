@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeleteAlarmsCommand, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
 import {
+  DeleteSnapshotCommand,
   DeleteVolumeCommand,
   paginateDescribeInstances,
+  paginateDescribeSnapshots,
   paginateDescribeVolumes,
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
@@ -14,7 +16,7 @@ import {
 } from '@aws-sdk/client-ssm';
 import { chunks } from '../../lib/core/base/in-flight.js';
 import { groupAlarmPrefix } from '../../lib/core/deployment.js';
-import { STACK_TAG, VOLUME_TAG } from '../../lib/core/member/tags.js';
+import { SET_GROUP_TAG, STACK_TAG } from '../../lib/core/member/tags.js';
 import { type Clients, errorText } from './clients.js';
 import { interfacesOf, removeFreeInterfaces } from './interfaces.js';
 import { documentOf, planesOf, productionStackOf, stacksOf, TRY_TAG, watchStackOf } from './names.js';
@@ -34,6 +36,7 @@ export interface Left {
   readonly stacks: readonly string[];
   readonly instances: readonly string[];
   readonly volumes: readonly string[];
+  readonly snapshots: readonly string[];
   readonly interfaces: readonly string[];
   readonly securityGroups: readonly string[];
   readonly alarms: readonly string[];
@@ -66,6 +69,7 @@ export async function findLeft(clients: Clients, stack: string): Promise<Left> {
     stacks: names.filter((_, index) => stacks[index] !== undefined),
     instances: await instancesOf(clients, stack),
     volumes: (await volumesOf(clients, stack)).map(({ id }) => id),
+    snapshots: await snapshotsOf(clients, stack),
     interfaces: (await interfacesOf(clients, stack)).map(({ id }) => id),
     securityGroups: await securityGroupsOf(clients, stack),
     alarms,
@@ -79,6 +83,7 @@ export const leftText = ({
   stacks,
   instances,
   volumes,
+  snapshots,
   interfaces,
   securityGroups,
   alarms,
@@ -89,6 +94,7 @@ export const leftText = ({
     ...stacks.map((name) => `stack ${name}`),
     ...instances,
     ...volumes,
+    ...snapshots,
     ...interfaces,
     ...securityGroups,
     ...alarms,
@@ -112,6 +118,8 @@ export async function removeAll(clients: Clients, stack: string): Promise<void> 
     () => removeLoose(clients, stack),
     () => removeStack(clients, watchStackOf(stack)),
     () => removeVolumes(clients, stack),
+    // After the control planes, which take a last set before each termination.
+    () => removeSnapshots(clients, stack),
     () => removeFreeInterfaces(clients, stack),
     () => removeSecurityGroups(clients, stack),
   ];
@@ -156,12 +164,31 @@ async function removeVolumes(clients: Clients, stack: string): Promise<void> {
     await clients.ec2.send(new DeleteVolumeCommand({ VolumeId: id }));
 }
 
-/** The volumes of pets that are not being deleted, and carry both the control plane's tag and that of this program. */
+async function removeSnapshots(clients: Clients, stack: string): Promise<void> {
+  for (const SnapshotId of await snapshotsOf(clients, stack))
+    await clients.ec2.send(new DeleteSnapshotCommand({ SnapshotId }));
+}
+
+/** The sets of the run's control planes, and the snapshots of its questions, which have their volumes' tags. */
+async function snapshotsOf({ ec2 }: Pick<Clients, 'ec2'>, stack: string): Promise<readonly string[]> {
+  const planes = planesOf(stack);
+  const ofSets = [{ Name: `tag:${SET_GROUP_TAG}`, Values: planes.map((it) => `${it}/*`) }];
+  const ofVolumes = [STACK_TAG, TRY_TAG].map((key) => ({ Name: `tag:${key}`, Values: planes }));
+  const found = new Set<string>();
+  for (const Filters of [ofSets, ofVolumes])
+    for await (const { Snapshots = [] } of paginateDescribeSnapshots(
+      { client: ec2 },
+      { OwnerIds: ['self'], Filters },
+    ))
+      for (const { SnapshotId = '' } of Snapshots) found.add(SnapshotId);
+  return [...found];
+}
+
+/** The volumes that are not being deleted, and carry both the control plane's tag and that of this program. */
 async function volumesOf({ ec2 }: Pick<Clients, 'ec2'>, stack: string) {
   const Filters = [
     { Name: `tag:${STACK_TAG}`, Values: planesOf(stack) },
     { Name: `tag:${TRY_TAG}`, Values: planesOf(stack) },
-    { Name: 'tag-key', Values: [VOLUME_TAG] },
     { Name: 'status', Values: ['creating', 'available', 'in-use', 'error'] },
   ];
   const found: { readonly id: string; readonly isBusy: boolean }[] = [];

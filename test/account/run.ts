@@ -104,7 +104,7 @@ export async function runLife(run: Run): Promise<boolean> {
     await askFullDisk(life);
     await end(life);
     // After `web` is gone, so that the run needs no more vCPUs.
-    await playPet(life, petInterface);
+    await playPet(life, petInterface, options);
     if (options.full) await playProduction(life, account.region);
   } catch (error) {
     noteFailure('the life')(error);

@@ -12,6 +12,8 @@ export const STEPS = [
   'idle',
   'growing pet',
   'filled volume',
+  'pending snapshot',
+  'hibernation',
   'balanced',
   'balanced loss',
   'spot',
@@ -36,6 +38,8 @@ export const STEPS = [
   'volume loss',
   'volume reboot',
   'volume growth',
+  'snapshot',
+  'restore',
   'production',
   'remove',
 ] as const;

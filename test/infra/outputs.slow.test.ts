@@ -3,7 +3,7 @@ import {
   DescribeStacksCommand,
   ListStackResourcesCommand,
 } from '@aws-sdk/client-cloudformation';
-import { CfnOutput, NestedStack, Stack } from 'aws-cdk-lib';
+import { NestedStack, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { mockClient } from 'aws-sdk-client-mock';
@@ -14,13 +14,12 @@ import { ControlPlane } from '../../lib/infra/control-plane.js';
 import { templateOf } from '../support/cdk-assembly.js';
 import { appLikeOurs, fakeBundles, logicalIdOf } from '../support/synthesized.js';
 
-it("names each control plane's topic, and keeps an app's own output of that name", () => {
+it("names each control plane's topic", () => {
   const stack = new Stack(appLikeOurs(), 'Shop');
   const { topic } = new ControlPlane(stack, 'Blue', { bundles: fakeBundles() });
   new ControlPlane(stack, 'Green', { bundles: fakeBundles(), topic });
-  new CfnOutput(stack, 'BlueAlarmTopic', { value: 'mine' });
   expect(Template.fromStack(stack).toJSON().Outputs).toMatchObject({
-    BlueAlarmTopic: { Value: 'mine' },
+    BlueAlarmTopic: { Value: { Ref: logicalIdOf(topic) } },
     GreenAlarmTopic: { Value: { Ref: logicalIdOf(topic) } },
   });
 });

@@ -29,6 +29,7 @@ const OF_MODELS = [
   ...FILE_BELIEFS.map(({ name }) => ({ name, seen: 'no answer' })),
   { name: 'shutdown of a dead kernel', seen: 'no panic' },
   { name: 'volume that grows by itself', seen: 'no answer' },
+  { name: 'file after a restore', seen: 'no answer' },
   { name: 'key from a client', seen: 'not read back' },
   { name: 'row from a client', seen: 'not read back' },
   { name: 'pages of the archive', seen: 'not listed' },
@@ -57,6 +58,10 @@ describeOnMoto('a trial of an account', (step, server) => {
     expect(await stacks()).toEqual(['CDKToolkit']);
     expect(await server().left()).toEqual({});
     expect(await account.instances()).toEqual([]);
+    const tagged = ['--filters', 'Name=tag-key,Values=holdfast.stack', '--query', 'Snapshots[].SnapshotId'];
+    expect(JSON.parse(await account.aws('ec2', 'describe-snapshots', ...tagged, '--output', 'json'))).toEqual(
+      [],
+    );
   };
 
   step('it prints its plan and cost, and changes nothing', async () => {

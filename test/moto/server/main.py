@@ -18,13 +18,14 @@ import moto.s3.models
 import moto.server
 from moto.iam.access_control import PermissionResult
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication
-import agents, alarms, cloudformation, events, experiments, functions, instances, machines, makers, quotas, rights, sandboxes, shortcuts, states
+import agents, alarms, cloudformation, events, experiments, functions, instances, machines, makers, quotas, rights, sandboxes, shortcuts, snapshots, states
 from left import left
 
 makers.endpoint = endpoint
 functions.install(endpoint, folder, speed)
 events.install(speed)
 instances.install()
+snapshots.install()
 experiments.install(speed)
 machines.install(endpoint, checkout)
 agents.install(speed)

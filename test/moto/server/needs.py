@@ -32,7 +32,7 @@ def tags_of(instance, prefix="aws:ResourceTag/"):
     from moto.ec2.models import ec2_backends
 
     for backend in ec2_backends[ACCOUNT].values():
-        it = backend.get_instance_by_id(instance) or backend.volumes.get(instance)
+        it = backend.get_instance_by_id(instance) or backend.volumes.get(instance) or backend.snapshots.get(instance)
         if it:
             return {prefix + tag["key"]: tag["value"] for tag in it.get_tags()}
     return {}
@@ -93,6 +93,16 @@ def of_ec2(action, p, region, path):
         asked = {**{f"aws:RequestTag/{key}": value for key, value in tags.items()}, "aws:TagKeys": list(tags)}
         yield "ec2:CreateVolume", arn("ec2", region, "volume/*"), asked
         yield "ec2:CreateTags", arn("ec2", region, "volume/*"), {**asked, "ec2:CreateAction": "CreateVolume"}
+    elif action == "CreateSnapshots":
+        tags = {key: value for it in listed(p, "TagSpecification") for key, value in tags_in(it).items()}
+        asked = {**{f"aws:RequestTag/{key}": value for key, value in tags.items()}, "aws:TagKeys": list(tags)}
+        instance = p["InstanceSpecification.InstanceId"]
+        yield "ec2:CreateSnapshots", arn("ec2", region, f"instance/{instance}"), tags_of(instance)
+        yield "ec2:CreateSnapshots", arn("ec2", region, "volume/*"), {}
+        yield "ec2:CreateSnapshots", arn("ec2", region, "snapshot/*", ""), asked
+        yield "ec2:CreateTags", arn("ec2", region, "snapshot/*", ""), {**asked, "ec2:CreateAction": "CreateSnapshots"}
+    elif action == "DeleteSnapshot":
+        yield "ec2:DeleteSnapshot", arn("ec2", region, f"snapshot/{p['SnapshotId']}", ""), tags_of(p["SnapshotId"])
     elif action == "AttachVolume":
         for kind, it in (("instance", p["InstanceId"]), ("volume", p["VolumeId"])):
             yield "ec2:AttachVolume", arn("ec2", region, f"{kind}/{it}"), tags_of(it)

@@ -10,8 +10,8 @@ from moto.servicequotas.responses import ServiceQuotasResponse
 import rights
 from makers import ACCOUNT
 
-# Standard on-demand and Spot vCPUs (EC2 User Guide, "Spot Instance quotas"), SSM documents and Elastic IP addresses. Other families begin with 0.
-DEFAULTS = {"L-1216C47A": 5, "L-34B43A08": 5, "L-60D2045D": 500, "L-0263D0A3": 5}
+# Standard on-demand and Spot vCPUs (EC2 User Guide, "Spot Instance quotas"), SSM documents, Elastic IP addresses and snapshots. Other families begin with 0.
+DEFAULTS = {"L-1216C47A": 5, "L-34B43A08": 5, "L-60D2045D": 500, "L-0263D0A3": 5, "L-309BACF6": 100000}
 applied = {}
 
 

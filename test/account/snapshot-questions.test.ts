@@ -1,0 +1,45 @@
+import {
+  CreateTagsCommand,
+  DescribeSnapshotsCommand,
+  DescribeTagsCommand,
+  DescribeVolumesCommand,
+  EC2Client,
+} from '@aws-sdk/client-ec2';
+import { mockClient } from 'aws-sdk-client-mock';
+import { beforeEach, expect, it } from 'vitest';
+import { fateOf, tagsAfterFailure } from './snapshot-questions.js';
+
+const client = new EC2Client({});
+const ec2 = mockClient(client);
+const wait = async () => undefined;
+beforeEach(() => void ec2.reset());
+
+it.each([
+  [['pending', 'pending', 'completed'], 'completed; it was pending when its volume was deleted'],
+  [['pending', 'error'], 'error; it was pending when its volume was deleted'],
+  [['completed'], 'completed; it was completed when its volume was deleted'],
+])('reports the states %j of a snapshot after its volume has gone', async (states, fate) => {
+  const left = [...states];
+  ec2
+    .on(DescribeVolumesCommand)
+    .resolvesOnce({ Volumes: [{ State: 'in-use' }] })
+    .resolves({ Volumes: [] });
+  ec2
+    .on(DescribeSnapshotsCommand)
+    .callsFake(() => ({ Snapshots: [{ State: left.shift() ?? states.at(-1) }] }));
+  expect(await fateOf(client, 'snap-1', 'vol-1', wait)).toBe(fate);
+});
+
+it('tells whether a failed CreateTags has tagged the volume that exists', async () => {
+  ec2.on(CreateTagsCommand).rejects(Object.assign(new Error('missing'), { name: 'InvalidVolume.NotFound' }));
+  ec2
+    .on(DescribeTagsCommand)
+    .resolvesOnce({ Tags: [] })
+    .resolves({ Tags: [{}] });
+  expect(await tagsAfterFailure(client, 'vol-1', wait)).toBe(
+    'InvalidVolume.NotFound; the other volume is not tagged',
+  );
+  expect(await tagsAfterFailure(client, 'vol-1', wait)).toBe(
+    'InvalidVolume.NotFound; the other volume is tagged',
+  );
+});
