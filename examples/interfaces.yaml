@@ -11,7 +11,7 @@ groups:
       Flavor:
         Plugin: vanilla
         Properties:
-          Init: |
-            #!/bin/sh
-            printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/relay.service.d/restart.conf
-            systemctl enable --now relay
+          Init:
+            - "#!/bin/sh"
+            - printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/relay.service.d/restart.conf
+            - systemctl enable --now relay

@@ -15,10 +15,10 @@ groups:
       Flavor:
         Plugin: vanilla
         Properties:
-          Init: |   # runs when the disk is mounted
-            #!/bin/sh
-            printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/journal.service.d/restart.conf
-            systemctl enable --now journal
+          Init:   # runs when the disk is mounted
+            - "#!/bin/sh"
+            - printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/journal.service.d/restart.conf
+            - systemctl enable --now journal
           HealthCheck: { Command: systemctl is-active journal }   # without it, a dead service is never replaced
       Repair:
         # A failed pet is down until this timeout ends; the default is 10m. A reboot that takes longer then costs the instance

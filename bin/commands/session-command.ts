@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
 
 /** Quotes a word for `sh`. Systems Manager replaces `{{ssm:NAME}}` in a parameter, so two braces never stand together. */
@@ -25,7 +26,7 @@ export const sessionScript = (command: readonly string[], mark: string): string 
 export async function readSession(
   session: Readable,
   mark: string,
-  { stdout, stderr }: Readonly<Record<'stdout' | 'stderr', Pick<Writable, 'write'>>>,
+  { stdout, stderr }: Readonly<Record<'stdout' | 'stderr', Writable>>,
 ): Promise<number | undefined> {
   let exitCode: number | undefined;
   let unfinished = '';
@@ -43,6 +44,7 @@ export async function readSession(
     const lines = `${unfinished}${chunk}`.split('\n');
     unfinished = lines.pop() ?? '';
     lines.forEach(take);
+    if (stdout.writableNeedDrain) await once(stdout, 'drain');
   }
   // A line that was cut off is not data, and no exit code.
   stderr.write(unfinished.split(`${mark} `)[0] ?? '');

@@ -34,7 +34,7 @@ const postgres = new StatefulGroup(stack, 'postgres', {
 const jenkins = new StatefulGroup(stack, 'jenkins', {
   ...common, software: Software.service({ port: 8080, healthPath: '/login' }),
   members: { main: '10.0.96.30' },
-  volumes: { home: { mount: '/var/lib/jenkins', size: Size.gibibytes(100), maxSize: Size.gibibytes(500) } }, snapshotRetention: Duration.days(14),
+  volumes: { home: { mount: '/var/lib/jenkins', size: Size.gibibytes(100), maxSize: Size.gibibytes(500) } },
 });
 jenkins.userData.addCommands(readFileSync('scripts/jenkins.sh', 'utf8'));
 postgres.allowClient(jenkins);

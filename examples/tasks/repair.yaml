@@ -14,9 +14,9 @@ groups:
       Flavor:
         Plugin: vanilla
         Properties:
-          Init: |
-            #!/bin/sh
-            printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/tickets.service.d/restart.conf
-            systemctl enable --now tickets
+          Init:
+            - "#!/bin/sh"
+            - printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/tickets.service.d/restart.conf
+            - systemctl enable --now tickets
           HealthCheck: { HTTP: { Port: 8080, Path: / } }
       Repair: { UnhealthyTimeout: 2m }

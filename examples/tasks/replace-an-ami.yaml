@@ -14,10 +14,10 @@ groups:
       Flavor:
         Plugin: vanilla
         Properties:
-          Init: |
-            #!/bin/sh
-            printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/blog.service.d/restart.conf
-            systemctl enable --now blog
+          Init:
+            - "#!/bin/sh"
+            - printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/blog.service.d/restart.conf
+            - systemctl enable --now blog
           HealthCheck: { HTTP: { Port: 8080, Path: / } }
       Updating:
         Duration: 10s

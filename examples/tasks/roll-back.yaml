@@ -14,10 +14,10 @@ groups:
       Flavor:
         Plugin: vanilla
         Properties:
-          Init: |
-            #!/bin/sh
-            printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/checkout.service.d/restart.conf
-            systemctl enable --now checkout
+          Init:
+            - "#!/bin/sh"
+            - printf '[Unit]\nStartLimitIntervalSec=10min\n[Service]\nRestart=always\n' | install -Dm644 /dev/stdin /etc/systemd/system/checkout.service.d/restart.conf
+            - systemctl enable --now checkout
           HealthCheck: { HTTP: { Port: 8080, Path: / } }
       Updating:
         HealthTimeout: 2m # enough for the local cloud; allow about 10m on AWS

@@ -14,9 +14,3 @@ variable "etcd" {
   type        = bool
   default     = false
 }
-
-variable "snapshots" {
-  description = "Whether to run a pet with a volume and scheduled snapshots, too. It needs 2 more vCPUs."
-  type        = bool
-  default     = false
-}

@@ -1,13 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  CreateSnapshotCommand,
-  CreateVolumeCommand,
-  DeleteTagsCommand,
-  DescribeSnapshotsCommand,
-  StopInstancesCommand,
-  type VolumeType,
-} from '@aws-sdk/client-ec2';
+import { CreateVolumeCommand, StopInstancesCommand, type VolumeType } from '@aws-sdk/client-ec2';
 import { ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { GetParameterCommand, type ParameterType, PutParameterCommand } from '@aws-sdk/client-ssm';
 import type { LocalCloud } from '../../lib/local/local-cloud.js';
@@ -41,14 +34,6 @@ export const awsCli =
         if (Contents.length === 0) throw new Error(`${option('ls')} has no objects`);
         return Contents.map(({ Key }) => Key).join('\n');
       },
-      'ec2 describe-snapshots': async () => {
-        const { Snapshots = [] } = await ec2.send(new DescribeSnapshotsCommand({}));
-        const own = Snapshots.filter(
-          ({ VolumeId }) => option('--filters') === `Name=volume-id,Values=${VolumeId}`,
-        );
-        if (own.length === 0) throw new Error(`no snapshot matches ${option('--filters')}`);
-        return own.map(({ SnapshotId }) => SnapshotId).join('\n');
-      },
       'ec2 create-volume': async () => {
         const Tags = [...option('--tag-specifications').matchAll(/\{Key=([^,]+),Value=([^}]+)\}/g)].map(
           ([, Key, Value]) => ({ Key, Value }),
@@ -63,24 +48,14 @@ export const awsCli =
         });
         return (await ec2.send(command)).VolumeId;
       },
-      'ec2 create-snapshot': async () =>
-        (await ec2.send(new CreateSnapshotCommand({ VolumeId: option('--volume-id') }))).SnapshotId,
       'ec2 stop-instances': async () => {
         await ec2.send(new StopInstancesCommand({ InstanceIds: [option('--instance-ids')] }));
       },
       'ec2 wait': async () => {
         const isStopping = () => cloud.ec2.instance(option('--instance-ids'))?.state === 'stopping';
-        const isPending = async () =>
-          (await ec2.send(new DescribeSnapshotsCommand({}))).Snapshots?.some(
-            ({ SnapshotId, State }) => SnapshotId === option('--snapshot-ids') && State === 'pending',
-          );
         const isCreating = () =>
           cloud.ec2.volumes().some(({ id, state }) => id === option('--volume-ids') && state === 'creating');
-        while (isCreating() || isStopping() || (await isPending())) await pass(1_000);
-      },
-      'ec2 delete-tags': async () => {
-        const Tags = [{ Key: option('--tags').replace('Key=', '') }];
-        await ec2.send(new DeleteTagsCommand({ Resources: [option('--resources')], Tags }));
+        while (isCreating() || isStopping()) await pass(1_000);
       },
     };
     const command = commands[words.slice(0, 2).join(' ')];

@@ -1,36 +1,52 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startReader } from './reader.js';
-import { sectionCommands } from './shell-commands.js';
+import { sectionCommands, shellBlocks } from './shell-commands.js';
 
-it('restores a pet from a snapshot by the commands of backup.md', async () => {
+const PAGE = readFileSync(new URL('../../docs/tasks/backup.md', import.meta.url), 'utf8');
+
+it('backs up and restores a pet by the commands of backup.md', async () => {
   const reader = await startReader();
   onTestFinished(reader.stop);
   const { cloud, members } = reader.plane();
-  await reader.holdfast(['group', 'commit', 'examples/volumes.yaml', '--wait']);
-  const isOfPet = ({ tags }: { tags: Readonly<Record<string, string>> }) =>
-    tags['infrakit.logical_id'] === '10.0.1.210';
-  const pet = () => members('journal').findLast(isOfPet);
-  const [old, instance] = [cloud.ec2.volumes().find(isOfPet), pet()];
-  const snapshot = cloud.ec2.others.snapshotVolume(old?.id ?? '');
-  const commands = sectionCommands('backup.md', 'Restore a pet from a snapshot')
-    .replaceAll('vol-0old', old?.id ?? '')
-    .replace('snap-0abc', snapshot)
-    .replace('i-0abc', instance?.id ?? '')
-    .replace('Shop', old?.tags['holdfast.stack'] ?? '');
+  /** Follows a section in a shell that has the variables of the earlier ones. @returns the snapshot that it has chosen. */
+  const follow = async (heading: string) => {
+    const section = PAGE.split(/^###? /m).find((it) => it.startsWith(`${heading}\n`)) ?? expect.fail(heading);
+    const commands = shellBlocks(section).map(({ text }) => text);
+    const script = `. ./variables; ${commands.join('')}echo "SNAPSHOT=$SNAPSHOT" >variables`;
+    expect(await reader.paste(script)).toBe('');
+    expect(reader.steps.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
+    return /snap-\w+/.exec(readFileSync(join(reader.folder, 'variables'), 'utf8'))?.[0];
+  };
+  const serving = (group: string) => {
+    const [pet, ...others] = members(group).filter(({ state }) => state === 'running');
+    expect(others).toEqual([]);
+    const volume = cloud.ec2.volumes().find(({ attachment }) => attachment?.instance === pet?.id);
+    return { image: pet?.imageId, zone: pet?.zone, volume: volume?.id, from: volume?.snapshot };
+  };
+  writeFileSync(join(reader.folder, 'variables'), 'SNAPSHOT=');
 
-  expect(await reader.paste(commands, true)).toBe('');
+  await follow('Back up a pet');
+  const original = serving('builds');
+  const manual = await follow('Restore a pet');
+  expect(cloud.ec2.volumes().map(({ snapshot }) => snapshot)).toEqual([undefined, manual]);
+  expect(serving('builds')).toEqual(original);
 
-  expect(reader.steps.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
-  expect(pet()?.id).not.toBe(instance?.id);
-  const { volumes } = JSON.parse((await reader.holdfast(['volume', 'ls', 'journal', '--json'])).out);
-  const restored = cloud.ec2
-    .volumes()
-    .filter(isOfPet)
-    .filter(({ id }) => id !== old?.id);
-  expect(restored).toMatchObject([{ snapshot }]);
-  expect(volumes).toContainEqual(expect.objectContaining({ id: restored[0]?.id, instance: pet()?.id }));
+  const beforeUpgrade = await follow('After a bad upgrade');
+  expect(serving('builds')).toMatchObject({ image: 'ami-0abc', from: beforeUpgrade });
+  await follow('In another zone');
+  expect(serving('builds')).toMatchObject({ zone: 'eu-west-1b', from: beforeUpgrade });
+
+  const production = serving('builds');
+  await follow('A drill, or one lost file');
+  const copy = cloud.ec2.volumes().find(({ tags }) => tags['infrakit.group'] === 'drill');
+  expect([copy?.snapshot, serving('builds')]).toEqual([beforeUpgrade, production]);
+  const [volumes, snapshots] = reader.steps.slice(-2);
+  expect([volumes?.out, snapshots?.out]).toEqual([
+    expect.stringContaining(`${copy?.id}`),
+    expect.stringContaining('snap-'),
+  ]);
 });
 
 const KEY = 'arn:aws:kms:eu-west-1:123456789012:key/11111111-2222-3333-4444-555555555555';
@@ -61,13 +77,8 @@ it("encrypts a pet's volume with its data by the steps of backup.md", async () =
   expect(await commit({ Encrypted: false })).toMatchObject({ exitCode: 0 });
   expect((await commit(encrypted)).err).toContain('backup.md#encrypt-a-pets-volume');
   const [[old], [instance]] = [cloud.ec2.volumes(), members('journal')];
-  const restore = sectionCommands('backup.md', 'Restore a pet from a snapshot');
-  const swap = restore
-    .slice(restore.indexOf('NEW='))
-    .replace('snap-0abc', `$SNAPSHOT --encrypted --kms-key-id ${KEY}`)
-    .replace('npx holdfast group wait', 'npx holdfast thaw journal\n$&');
-  const commands = `${sectionCommands('backup.md', "Encrypt a pet's volume")}${swap}`
-    .replaceAll('vol-0old', old?.id ?? '')
+  const commands = sectionCommands('backup.md', "Encrypt a pet's volume")
+    .replace('KEY', KEY)
     .replaceAll('i-0abc', instance?.id ?? '')
     .replace('Shop', old?.tags['holdfast.stack'] ?? '');
 

@@ -48,7 +48,7 @@ describe('the page on a single server, followed on a fresh local cloud', () => {
     const all = (type: string) => resources.filter(({ Type }) => Type === type).map((it) => it.Properties);
     expect(all('AWS::Route53::RecordSet')).toMatchObject([{ Name: 'jenkins.example.com.' }]);
     expect(all('AWS::ElasticLoadBalancingV2::TargetGroup')).toMatchObject([{ HealthCheckPath: '/login' }]);
-    expect(all('AWS::DLM::LifecyclePolicy')).toHaveLength(1);
+    expect(all('AWS::DLM::LifecyclePolicy')).toEqual([]);
   });
 
   it('replaces the server with its address and its volume', () => {
@@ -58,19 +58,20 @@ describe('the page on a single server, followed on a fresh local cloud', () => {
     expect(last.out.match(/vol-\w+/g)).toEqual([/vol-\w+/.exec(first.out)?.[0]]);
   });
 
-  it('gives the server a volume from the snapshot, and keeps the old one', () => {
-    const heading = 'Move a disk in, or restore a snapshot';
-    const [snapshot] = /snap-\w+/.exec(stepsOf(heading, /^cloud add/).last.out) ?? [];
-    const { last } = stepsOf(heading);
-    expect(last.out).toMatch(new RegExp(`home2 .* in-use +${serverAfter(last).id}`));
-    expect(last.out).toMatch(/home .* unused/);
-    const volumes = reader.plane().cloud.ec2.volumes();
-    expect(volumes.filter(({ tags }) => tags['holdfast.volume'] === 'home2')).toMatchObject([{ snapshot }]);
+  it('restores a snapshot that nobody has asked for, and undoes that', () => {
+    const { first, last } = stepsOf("Get yesterday's data back", /^volume restore/);
+    const [original, restored, ...others] = reader.plane().cloud.ec2.volumes();
+    expect([restored?.snapshot, others]).toEqual([/snap-\w+/.exec(first.line)?.[0], []]);
+    expect(stepsOf("Get yesterday's data back", /^volume ls/).last.out).toMatch(
+      new RegExp(`${restored?.id} .*${serverAfter(first).id}`),
+    );
+    expect(first.out).toContain(`To undo this: holdfast ${last.line.replace(' --yes', '')}\n`);
+    expect(original?.state).toBe('in-use');
   });
 
   it('grows the volume, and adds the window, without a replacement', () => {
     const { first, last } = stepsOf('Let the volume grow');
-    expect(last.out).toMatch(/home2 +178 GiB/);
+    expect(last.out).toMatch(/home +178 GiB/);
     const described = stepsOf('Patch in a maintenance window').last;
     expect(described.out).toMatch(/looks up its images again/);
     expect(serverAfter(described).id).toBe(serverAfter(first).id);

@@ -128,12 +128,8 @@ until npx holdfast volume ls postgres | grep '36 GiB'; do sleep 10; done
     },
   },
   'backup.md': {
-    check: async ({ events, json, step, running, plane }) => {
-      const [pet, ...others] = running('builds');
-      expect([pet?.zone, others]).toEqual(['eu-west-1b', []]);
-      const used = (await json('volume ls builds')).volumes.find(({ used }: { used: boolean }) => used);
-      expect(used).toMatchObject({ name: 'restored', instance: pet?.id });
-      expect(plane.cloud.ec2.volumes().find(({ id }) => id === used.id)?.snapshot).toMatch(/^snap-/);
+    check: async ({ events, json, step, running }) => {
+      expect(running('builds')).toMatchObject([{ zone: 'eu-west-1b' }]);
       expect(step(/^flavor restore settings --from s3:/).out).toContain('The cluster is healthy');
       const { volumes } = await json('volume ls settings');
       expect(volumes.map(({ name, used }: Record<string, unknown>) => `${name} ${used}`).sort()).toEqual([

@@ -236,6 +236,17 @@ describe('a StatefulGroup', () => {
         AlarmDescription: expect.stringMatching(/runbooks\.md#snapshotsfailed$/),
       },
     ]);
+    expect(resourcesOf(stack, 'Alarm', 'etcd')[0].OKActions).toBeUndefined();
+    expect(resourcesOf(stack, 'Rule', 'etcdSnapshots')).toMatchObject([
+      {
+        EventPattern: {
+          source: ['aws.dlm'],
+          'detail-type': ['DLM Policy State Change'],
+          resources: [{ 'Fn::GetAtt': [expect.stringMatching(/^etcdSnapshotsPolicy/), 'Arn'] }],
+        },
+        Targets: [{ Arn: stack.resolve(controlPlane.topic.topicArn) }],
+      },
+    ]);
   });
 
   it('deregisters a leader or a single member in 10 s, unless the user set a delay', () => {

@@ -115,7 +115,6 @@ describe('the package', () => {
       'examples/cdk-app/etcd.ts',
       'examples/cdk-app/postgres.ts',
       'examples/cdk-app/production.ts',
-      'examples/cdk-app/snapshots.ts',
       'examples/cdk-app/web.ts',
       'examples/memcached-flavor/memcached.test.mjs',
       'examples/pipelines/roles.ts',

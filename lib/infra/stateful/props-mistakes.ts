@@ -71,7 +71,7 @@ export function propsMistakes(props: StatefulGroupProps, groupId: string): reado
       'backupBucket must be a bucket, not its name: use Bucket.fromBucketName',
     props.backupBucket !== undefined &&
       backups === undefined &&
-      `backupBucket needs etcd, ZooKeeper, Galera or PostgreSQL: use ${canRestoreSnapshots(props) ? 'snapshotRetention' : OWN_BACKUP}`,
+      `backupBucket needs etcd, ZooKeeper, Galera or PostgreSQL: use ${canRestoreSnapshots(props) ? 'properties.Backup.Snapshots' : OWN_BACKUP}`,
     props.preserveClientIp !== undefined &&
       software.facts.leaderCheck === undefined &&
       'preserveClientIp needs software with a leaderCheck, because only that has a load balancer',

@@ -2,6 +2,8 @@ import { Duration, Token } from 'aws-cdk-lib';
 import { Alarm, ComparisonOperator, Metric, Stats, TreatMissingData } from 'aws-cdk-lib/aws-cloudwatch';
 import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
 import { CfnLifecyclePolicy } from 'aws-cdk-lib/aws-dlm';
+import { Rule, RuleTargetInput } from 'aws-cdk-lib/aws-events';
+import { SnsTopic } from 'aws-cdk-lib/aws-events-targets';
 import { ManagedPolicy, Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
 import { runbook } from '../../core/deployment.js';
@@ -20,7 +22,7 @@ interface SnapshotsProps {
   readonly retention: Duration;
 }
 
-/** A Data Lifecycle Manager policy for a group's volumes, and an alarm on its failures. */
+/** A Data Lifecycle Manager policy for a group's volumes, which reports its failures to the control plane's topic. */
 export class Snapshots extends Construct {
   /** The tags by which the policy selects instances. */
   readonly tags: Readonly<Record<string, string>>;
@@ -66,9 +68,19 @@ export class Snapshots extends Construct {
       evaluationPeriods: 1,
       treatMissingData: TreatMissingData.NOT_BREACHING,
     });
-    const action = new SnsAction(controlPlane.topic);
-    alarm.addAlarmAction(action);
-    alarm.addOkAction(action);
+    // A policy in the state ERROR may attempt nothing, so an alarm that clears is no good news.
+    alarm.addAlarmAction(new SnsAction(controlPlane.topic));
+    // That state is reported only by this event (EBS User Guide, "Monitor Data Lifecycle Manager policies using EventBridge").
+    const message = `Holdfast ${controlPlane.stackTag}: the snapshot policy of group ${groupId} is in the state ERROR. ${runbook('SnapshotsFailed')}`;
+    new Rule(this, 'PolicyFailed', {
+      eventPattern: {
+        source: ['aws.dlm'],
+        detailType: ['DLM Policy State Change'],
+        resources: [policy.attrArn],
+        detail: { state: ['ERROR'] },
+      },
+      targets: [new SnsTopic(controlPlane.topic, { message: RuleTargetInput.fromText(message) })],
+    });
   }
 }
 

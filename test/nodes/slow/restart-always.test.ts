@@ -6,7 +6,7 @@ import { type RealWorld, startRealWorld } from '../support/real-world.js';
 import { softwareImageWith } from '../support/test-image.js';
 
 const PAGE = readFileSync(new URL('../../../docs/tasks/volumes.md', import.meta.url), 'utf8');
-const [, INIT = 'false'] = /(printf '\[Unit\].*\n.*systemctl enable --now journal)/.exec(PAGE) ?? [];
+const [, ...INIT] = /- (printf '\[Unit\].*)\n +- (systemctl enable --now journal)/.exec(PAGE) ?? [];
 
 /** The image's unit has no restart policy, as many packages' have none. */
 const UNIT = `printf '[Service]\\nExecStart=/bin/busybox httpd -f -p 8080 -h /etc\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/journal.service`;
@@ -24,7 +24,7 @@ describeOnNodes("a single server with the manual's Restart=always", () => {
 
   beforeAll(async () => {
     world = await startRealWorld({ image: softwareImageWith() });
-    const flavor = { Init: ['#!/bin/sh', UNIT, INIT], HealthCheck: { Command: ANSWERS } };
+    const flavor = { Init: ['#!/bin/sh', UNIT, ...INIT], HealthCheck: { Command: ANSWERS } };
     await world.commit(pets('journal', ['a'], { flavor }));
     await world.settle('journal', 300);
   });

@@ -202,7 +202,6 @@ describe('the example app, installed in a checkout', () => {
     // The first case has compiled all apps.
     { stack: 'Web', flags: ['--app', 'node out/web.js'], ids: ['site'] },
     { stack: 'Etcd', flags: ['--app', 'node out/etcd.js'], ids: ['store'] },
-    { stack: 'Journal', flags: ['--app', 'node out/snapshots.js'], ids: ['journal'] },
   ])(
     'compiles and synthesizes $stack, whose groups converge, roll and are destroyed',
     async ({ stack, flags, ids }, { skip }) => {
