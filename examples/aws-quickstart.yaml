@@ -23,6 +23,7 @@ groups:
         Properties:
           Init:
             - "#!/bin/bash"
+            - set -e
             # The SSM agent may hold the package lock while it updates itself (amazonlinux/amazon-linux-2023, issue 397).
             - until dnf install -y nginx; do sleep 5; done
             - systemctl enable --now nginx

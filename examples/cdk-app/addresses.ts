@@ -70,6 +70,7 @@ class Relays extends Stack {
           Properties: {
             Init: [
               '#!/bin/bash',
+              'set -e',
               'until dnf install -y nginx; do sleep 5; done',
               "printf '[Unit]\\nStartLimitIntervalSec=10min\\n[Service]\\nRestart=always\\n' | install -Dm644 /dev/stdin /etc/systemd/system/nginx.service.d/restart.conf",
               'systemctl enable --now nginx',

@@ -51,6 +51,7 @@ class Shop extends Stack {
           Properties: {
             Init: [
               '#!/bin/bash',
+              'set -e',
               'until dnf install -y nginx; do sleep 5; done',
               'systemctl enable --now nginx',
             ],

@@ -65,6 +65,7 @@ class Web extends Stack {
           Properties: {
             Init: [
               '#!/bin/bash',
+              'set -e',
               'until dnf install -y nginx; do sleep 5; done',
               'systemctl enable --now nginx',
             ],

@@ -267,6 +267,11 @@ describe('combo', () => {
   });
 
   it('has the documents of every flavor that it can combine', () => {
-    expect(flavor.documents.map(({ name }) => name)).toEqual(['vanilla-look', 'vanilla-stop', 'parrot-look']);
+    expect(flavor.documents.map(({ name }) => name)).toEqual([
+      'vanilla-look',
+      'vanilla-stop',
+      'vanilla-first-boot',
+      'parrot-look',
+    ]);
   });
 });

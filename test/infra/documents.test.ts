@@ -76,6 +76,7 @@ describe('the documents', () => {
         'swarm-bind',
         'vanilla-look',
         'vanilla-stop',
+        'vanilla-first-boot',
         'zookeeper-stop',
         'zookeeper-leave',
         'zookeeper-backup',

@@ -33,6 +33,15 @@ export const stop: NodeDocument = defineDocument({
   script: documentScript(import.meta.url, './stop.sh'),
 });
 
+export const firstBoot: NodeDocument = defineDocument({
+  name: 'vanilla-first-boot',
+  kind: 'look',
+  description: "Reads the result of a node's boot script from the log of cloud-init",
+  parameters: {},
+  timeoutSeconds: 30,
+  script: documentScript(import.meta.url, './first-boot.sh'),
+});
+
 export const lookCommand = (check: HealthCheck): NodeCommand => {
   const { HTTP, TCP, Command = '' } = check;
   const { timeout, interval, threshold } = limitsOf(check);

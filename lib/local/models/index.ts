@@ -188,6 +188,7 @@ export const models = (cloud: MachineCloud, { faults, timing: changed, say }: Mo
       if (kept?.boots !== 1 || kept.ready) return true;
       return !kept.isDelayed && clock.now() >= kept.bootedAt + timing.installMs;
     },
+    hasBootFailed: (id) => machines.get(id)?.hasEnded === true,
     lossOf,
     parameters: ({ id, secretsKey }) => {
       const role = ec2.instance(id)?.instanceProfile ?? 'none';

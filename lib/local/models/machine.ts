@@ -29,6 +29,8 @@ export interface Site {
   bootsOf(id: string): number;
   /** Whether the boot script has mounted the machine's volumes and installed its software. */
   isInstalled(id: string): boolean;
+  /** Whether the boot script has exited with an error at the first boot. */
+  hasBootFailed(id: string): boolean;
   /** How a machine was lost: `cut-off` from the network, its software `killed`, or its instance `gone`. */
   lossOf(id: string): Loss;
   /** Parameter Store, accessed with the machine's role. */

@@ -37,9 +37,14 @@ export const vanillaModel = (site: Site): SoftwareModel => {
     return said([`check ${verdict} ${next.failures} no answer to the ${Kind} check`]);
   };
 
+  const firstBoot: AnswerDocument = ({ id }) => {
+    const script = site.hasBootFailed(id) ? 'failed' : site.isInstalled(id) ? 'succeeded' : 'running';
+    return said([`boot ${script} 0 ${Number(site.bootsOf(id) > 1)}`]);
+  };
+
   return {
     flavors: ['vanilla'],
-    documents: { 'vanilla-look': look, 'vanilla-stop': () => DONE },
+    documents: { 'vanilla-look': look, 'vanilla-stop': () => DONE, 'vanilla-first-boot': firstBoot },
     boot: async () => {},
     settle: () => {},
     truth: () => [],

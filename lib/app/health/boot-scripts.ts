@@ -1,0 +1,59 @@
+/** Asks nodes how their boot scripts have run (docs/internals/protocol/health.md#boot-scripts). */
+
+import type { InstanceId, Instant } from '../../core/base/ids.js';
+import type { GroupRecord } from '../../core/group/group-record.js';
+import type { HealthReport, InstanceRecord } from '../../core/member/instance.js';
+import { awaitsBoot, bootReport, type FirstBoot, parseFirstBoot } from '../../core/rollout/boot-watch.js';
+import type { Revision } from '../../core/spec/group-spec.js';
+import type { NodeCommand } from '../../ports/flavor.js';
+import type { Runtime } from '../runtime.js';
+import { type Probing, runProbe } from './run-probe.js';
+
+type Asking = Probing & Pick<Runtime, 'flavors'>;
+
+/** Returns the command that asks for the boot script's result, if EC2's status checks alone judge the revision's members. */
+export const firstBootCommand = (
+  { flavors }: Pick<Runtime, 'flavors'>,
+  { spec, pins, targetGroups }: Revision,
+): NodeCommand | undefined =>
+  spec.ephemeral || targetGroups?.length || pins.capabilities !== undefined
+    ? undefined
+    : flavors.find(spec.flavor.plugin)?.firstBoot?.(spec.flavor.properties);
+
+/** Returns the answers of the nodes that know. A failed call counts as no answer. */
+export const askFirstBoots = async (
+  runtime: Probing,
+  command: NodeCommand,
+  members: readonly InstanceRecord[],
+): Promise<ReadonlyMap<InstanceId, FirstBoot>> => {
+  const boots = new Map<InstanceId, FirstBoot>();
+  if (members.length === 0) return boots;
+  const ids = members.map(({ id }) => id);
+  const { answer } = await runProbe(runtime, { kind: 'each', command }, ids);
+  for (const [id, { exitCode, stdout }] of answer.kind === 'output' ? answer.byInstance : []) {
+    const boot = exitCode === 0 ? parseFirstBoot(stdout) : undefined;
+    if (boot !== undefined) boots.set(id, boot);
+  }
+  return boots;
+};
+
+/** Holds back the healthy reports of the members whose boot script a rollout waits for. */
+export const withBootScripts = async (
+  runtime: Asking,
+  revision: Revision,
+  records: readonly InstanceRecord[],
+  said: ReadonlyMap<InstanceId, HealthReport>,
+  { group = {}, now }: { readonly group?: Pick<GroupRecord, 'rollout' | 'steady'>; readonly now: Instant },
+): Promise<ReadonlyMap<InstanceId, HealthReport>> => {
+  const awaited = records.filter((it) => awaitsBoot(group, it) && said.get(it.id)?.health === 'healthy');
+  const command = awaited.length === 0 ? undefined : firstBootCommand(runtime, revision);
+  if (command === undefined) return said;
+  const boots = await askFirstBoots(runtime, command, awaited);
+  const circumstances = { rollout: group.rollout, updating: revision.spec.updating, now };
+  const reports = new Map(said);
+  for (const member of awaited) {
+    const status = said.get(member.id);
+    if (status) reports.set(member.id, bootReport(status, boots.get(member.id), member, circumstances));
+  }
+  return reports;
+};

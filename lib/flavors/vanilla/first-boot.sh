@@ -1,0 +1,37 @@
+# needs: nothing
+# Prints how this instance's user data has run at its first boot:
+#   boot <succeeded|failed|running|unknown> <seconds from cloud-init's start to its end> <1 if the instance has booted again, else 0>
+#   end 1
+# It reads cloud-init's log, because `result.json` and `cloud-init status` describe only the last boot, which runs no user data. An
+# image can bring the log of another instance, so the run is found by its lock, whose path has the instance's ID.
+Log=/var/log/cloud-init.log
+folder=$(readlink -e /var/lib/cloud/instance) || folder=''
+
+# report VERDICT SECONDS REBOOTED: prints the answer, and ends.
+report() {
+  printf 'boot %s %s %s\nend 1\n' "$1" "$2" "$3"
+  exit 0
+}
+
+# seconds_of LINE: prints the time of a line of the log.
+seconds_of() { date -u -d "${1:0:19}" +%s 2>/dev/null; }
+
+[ -n "$folder" ] || report unknown 0 0
+at=$(grep -anF -m 1 "$folder/sem/config_scripts_user" "$Log" 2>/dev/null | cut -d : -f 1)
+if [ -z "$at" ]; then
+  # The lock exists if the log was rotated, and the result if cloud-init has ended without this module.
+  [ -e "$folder/sem/config_scripts_user" ] || [ -e /run/cloud-init/result.json ] || report running 0 0
+  report unknown 0 0
+fi
+
+began=$(head -n "$at" "$Log" | grep -aF "running 'init'" | tail -n 1)
+later=$(tail -n "+$at" "$Log" | grep -aE "running 'modules:final'|finish: [a-z-]+/config-scripts[-_]user: ")
+rebooted=0
+[[ $later != *"running 'modules:final'"* ]] || rebooted=1
+ended=${later%%$'\n'*}
+[[ $ended != *': FAIL'* ]] || report failed 0 "$rebooted"
+[[ $ended == *': SUCCESS'* ]] || report running 0 "$rebooted"
+
+seconds=0
+if [ -n "$began" ] && from=$(seconds_of "$began") && to=$(seconds_of "$ended"); then seconds=$((to > from ? to - from : 0)); fi
+report succeeded "$seconds" "$rebooted"
