@@ -2,6 +2,7 @@
 
 import { describe, expect } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
+import type { Json } from '../../lib/core/base/json.js';
 import { COMMANDS } from '../support/cluster-commands.js';
 import { scenario } from '../support/scenario/scenario.js';
 import {
@@ -145,6 +146,12 @@ describe('an entry that stays in a file', () => {
     expect(await planAnswer(world, back)).toContain(`still declares "${HOME_ENTRY}"`);
   });
 
+  story('is refused if it names no data', async (world) => {
+    expect(await planAnswer(world, withKeys(pet(HOME), { Abandon: ['everything'] }))).toContain(
+      'names no data',
+    );
+  });
+
   story('is refused while the document declares its data', async (world) => {
     const etcd = withKeys(members('etcd', { volumes: ETCD_VOLUME }), {
       Backup: { Every: '6h', Keep: 28, Bucket: 'backups' },
@@ -271,10 +278,22 @@ story('backups need an entry if fewer are kept, or they cover a shorter time', a
   for (const fewer of [backups(2, '1d'), backups(14, '1h')])
     expect(await neededFor(world, fewer)).toBe('14 backups every 1440m');
   expect(await neededFor(world, backups(336, '1h'))).toBe('accepted');
+  await world.commit(members('etcd'));
+  expect(await neededFor(world, backups(2, '1d'))).toBe('14 backups every 1440m');
+  await world.commit(backups(14, '1d'));
   await destroy(world);
   expect(await neededFor(world, backups(2, '1d'))).toBe('14 backups every 1440m');
   const other = members('zookeeper', { properties: { Backup: { Every: '1d', Keep: 2, Bucket: 'backups' } } });
   expect(await neededFor(world, other)).toBe('accepted');
+});
+
+story('snapshots need an entry for a lower Keep, also after a time without snapshots', async (world) => {
+  const keeping = (Snapshots: Json) => withKeys(pet(HOME), { Backup: { Snapshots } });
+  await deploy(world, keeping({ Every: '6h', Keep: 28 }));
+  await world.commit(keeping(false));
+  const fewer = keeping({ Every: '6h', Keep: 2 });
+  expect(await neededFor(world, fewer)).toBe('28 snapshots every 360m');
+  await deploy(world, fewer);
 });
 
 story('a cluster needs an entry to drop its kind of quorum, and none to get one', async (world) => {

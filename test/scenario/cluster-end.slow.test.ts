@@ -67,6 +67,7 @@ describe('a commit that ends a cluster', () => {
     await world.advance(300);
     const renamed = members('etcd', { volumes: ETCD_VOLUME, flavor: OTHER_NAME });
     expect(await planAnswer(world, renamed)).toMatch(/Another Cluster ends .* stays on its volumes/);
+    expect(await planAnswer(world, members('vanilla'))).not.toContain('Abandon');
   });
 
   story('is accepted if no member has been healthy', async (world) => {

@@ -21,7 +21,7 @@ import {
   uploadAnswer,
   withKeys,
 } from '../support/scenario/scenario-losses.js';
-import { PET_ADDRESSES } from '../support/scenario/scenario-specs.js';
+import { cattle, PET_ADDRESSES } from '../support/scenario/scenario-specs.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
 import type { World } from '../support/world.js';
 
@@ -76,6 +76,18 @@ describe('a shrink of a majority quorum to fewer than three members', () => {
     expect((await world.api('Group.Rollback', { ID })).Plan).toMatch(ASKS);
     await world.settle(ID, 1_800);
     expect(world.members(ID)).toHaveLength(2);
+  });
+
+  story('counts the voters of every group of the cluster', async (world) => {
+    const managers = (id: string, size: number) =>
+      cattle(id, size, { plugin: 'swarm/manager', flavor: { Cluster: 'shop' } });
+    const question = async (Spec: ReturnType<typeof managers>) =>
+      (await world.api('Group.CommitGroup', { Spec, Pretend: true })).Question;
+    await deploy(world, managers(ID, 3));
+    await deploy(world, managers('more', 1));
+    expect(await question(managers(ID, 1))).toContain('from 4 members to 2');
+    await deploy(world, managers('more', 3));
+    expect(await question(managers(ID, 1))).toBeUndefined();
   });
 
   story('does not ask in a cluster with a leader', async (world) => {

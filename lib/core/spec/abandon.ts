@@ -35,6 +35,12 @@ export const quorumEntry = ({ quorum }: Pick<Revision, 'quorum'>): string | unde
   return quorum?.sharded ? 'quorum shards' : undefined;
 };
 
+const ENTRY_FORM =
+  /^(?:volume \S|pet \S|files under \/|all backups$|\d{1,6} (?:backups|snapshots) every \d|quorum (?:leader|shards)$)/;
+
+/** Whether a text has the form of an entry. Any other would allow nothing. */
+export const isEntry = (text: string): boolean => ENTRY_FORM.test(text);
+
 /** Returns the volume that holds a path: the innermost one that is mounted at or above it. */
 export const volumeHolding = (
   { volumes = [] }: Pick<Revision, 'volumes'>,

@@ -1,4 +1,8 @@
 import { canLoseMember } from '../../../core/cluster/quorum-rule.js';
+import { hasJoined } from '../../../core/cluster/shared-cluster.js';
+import type { Revision } from '../../../core/spec/group-spec.js';
+import { mayBeInMemberList, otherVoterGroups, runSameSoftware } from '../../other-groups.js';
+import type { Runtime } from '../../runtime.js';
 import type { CommitEffects } from '../commit-effects.js';
 import { allowsShrink } from '../commit-rules.js';
 import type { Findings } from '../findings.js';
@@ -6,13 +10,15 @@ import { undoesCommit } from '../origin.js';
 import { hasClusterData } from './check-cluster-end.js';
 
 /** Asks before a majority quorum shrinks below three members, because it then survives no failure. A rollback passes. */
-export const checkQuorumShrink = (commit: CommitEffects): Findings => {
+export const checkQuorumShrink = async (commit: CommitEffects, runtime: Runtime): Promise<Findings> => {
   const { before, revision, origin } = commit;
   const [from, to] = [before?.quorum, revision.quorum];
   if (from === undefined || to === undefined || to.leader !== undefined) return {};
-  if (!canLoseMember({ majorityOf: from.majorityOf }) || canLoseMember(to) || !hasClusterData(commit))
-    return {};
-  const line = `The quorum shrinks from ${from.majorityOf} members to ${to.majorityOf}, and a cluster of fewer than three survives no failure`;
+  if (to.majorityOf >= from.majorityOf || canLoseMember(to) || !hasClusterData(commit)) return {};
+  const others = await votersOfOthers(runtime, revision);
+  const [were, are] = [from.majorityOf + others, to.majorityOf + others];
+  if (!canLoseMember(to, were) || canLoseMember(to, are)) return {};
+  const line = `The quorum shrinks from ${were} members to ${are}, and a cluster of fewer than three survives no failure`;
   if (undoesCommit(origin) || allowsShrink(origin, revision.spec)) return { says: [line] };
   const needsKey = origin.mark !== undefined || origin.upload !== undefined;
   return {
@@ -20,3 +26,10 @@ export const checkQuorumShrink = (commit: CommitEffects): Findings => {
     questions: [needsKey ? `${line}; that needs "Allow": ["shrink"] in the document` : line],
   };
 };
+
+/** The declared members of the other groups that have joined the cluster, and stay in it. */
+const votersOfOthers = async (runtime: Runtime, revision: Revision): Promise<number> =>
+  (await otherVoterGroups(runtime, revision))
+    .filter((it) => it.group.watch !== 'destroying' && hasJoined(it) && mayBeInMemberList(runtime, it))
+    .filter((it) => runSameSoftware(runtime, revision, it.revision))
+    .reduce((sum, it) => sum + (it.revision.quorum?.majorityOf ?? 0), 0);
