@@ -46,11 +46,9 @@ const AWS = [
   'ec2 create-volume',
   'ec2 create-snapshot',
   'ec2 stop-instances',
-  'ec2 describe-snapshots',
   'ec2 wait',
   'ec2 create-image',
   'ec2 delete-volume',
-  'ec2 delete-tags',
   'ec2 get-console-output',
   'ec2 describe-network-interfaces',
   'ec2 modify-network-interface-attribute',
@@ -62,14 +60,14 @@ const AWS = [
 
 /** Why a command line of the pages would not work, as far as can be said without AWS. */
 const wrongWith = (line: string): string | undefined => {
-  const [program, ...words] = wordsOf(line.replace(/^\w+=\$\((.*)\)$/, '$1'));
+  const [program, ...words] = wordsOf(line.replace(/^\w+=\$\((.*?)(?: \| grep .*)?\)$/, '$1'));
   const [first = '', second] = words;
   if (program === 'npx' && first === 'cdk') return CDK.includes(second ?? '') ? undefined : 'no cdk command';
   if (program === 'npx' && first === 'vitest') {
     const missing = words.find((word) => word.startsWith('test/') && !existsSync(join(ROOT, word)));
     return missing === undefined ? undefined : `no tests ${missing}`;
   }
-  if (program === 'npx' && first === 'holdfast') return wrongWith(line.replace(/^npx /, ''));
+  if (program === 'npx' && first === 'holdfast') return wrongArguments(words.slice(1));
   if (program === 'holdfast') return wrongArguments(words);
   if (program === 'npm') {
     if (['ci', 'init', 'install'].includes(first ?? '')) return undefined;
