@@ -46,15 +46,17 @@ describe('the documents', () => {
     );
   });
 
-  it('explain every environment variable', () => {
+  it('explain every environment variable that the stack does not set itself', () => {
     const used = sourceFiles(['lib', 'lambdas', 'bin', 'bench', 'test'], CODE).flatMap(({ text }) =>
       [...text.matchAll(/\bHOLDFAST_[A-Z][A-Z_]*[A-Z]\b/g)].map(([name]) => name),
     );
-    const ours = ['docs/reference/options.md', 'docs/internals/architecture.md', 'test/README.md']
+    const ours = ['docs/reference/options.md', 'test/README.md']
       .map((path) => sections(readFileSync(join(ROOT, path), 'utf8'), 2).get('Environment variables') ?? '')
       .flatMap(firstCells)
       .filter((name) => name.startsWith('HOLDFAST_'));
-    expect(undocumented([...new Set([...used, ...Object.values(ENVIRONMENT)])], ours)).toEqual([]);
+    const internal = new Set<string>(Object.values(ENVIRONMENT));
+    const isPublic = (name: string) => !internal.has(name);
+    expect(undocumented([...new Set(used)].filter(isPublic), ours.filter(isPublic))).toEqual([]);
   });
 });
 
