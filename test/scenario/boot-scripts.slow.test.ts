@@ -94,6 +94,15 @@ describe('a release whose boot script newly fails', () => {
     expect([(await rolloutOf(world))?.status, serving(world)]).toEqual(['rolled-back', 3]);
   });
 
+  story('stops too if it is in UserDataBase64, and the first question is throttled', async (world) => {
+    const web = (line: string) =>
+      cattle(ID, 3, { instance: { UserDataBase64: Buffer.from(`#!/bin/sh\n${line}\n`).toString('base64') } });
+    await start(world, web('serve'));
+    world.faults.add({ kind: 'throttle', operation: 'SendCommand', forMs: 60_000 });
+    await world.commit(web('broken'));
+    expect(await fewestServing(world, 10)).toBe(2);
+  });
+
   story('stops too if the script never ends', async (world) => {
     await start(world);
     await world.commit(pets('serve in the foreground'));

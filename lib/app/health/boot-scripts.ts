@@ -25,16 +25,16 @@ export const askFirstBoots = async (
   runtime: Probing,
   command: NodeCommand,
   members: readonly InstanceRecord[],
-): Promise<ReadonlyMap<InstanceId, FirstBoot>> => {
+): Promise<{ readonly boots: ReadonlyMap<InstanceId, FirstBoot>; readonly isThrottled: boolean }> => {
   const boots = new Map<InstanceId, FirstBoot>();
-  if (members.length === 0) return boots;
+  if (members.length === 0) return { boots, isThrottled: false };
   const ids = members.map(({ id }) => id);
-  const { answer } = await runProbe(runtime, { kind: 'each', command }, ids);
+  const { answer, unasked } = await runProbe(runtime, { kind: 'each', command }, ids);
   for (const [id, { exitCode, stdout }] of answer.kind === 'output' ? answer.byInstance : []) {
     const boot = exitCode === 0 ? parseFirstBoot(stdout) : undefined;
     if (boot !== undefined) boots.set(id, boot);
   }
-  return boots;
+  return { boots, isThrottled: [...unasked.values()].some(({ throttled }) => throttled) };
 };
 
 /** Holds back the healthy reports of the members whose boot script a rollout waits for. */
@@ -48,7 +48,7 @@ export const withBootScripts = async (
   const awaited = records.filter((it) => awaitsBoot(group, it) && said.get(it.id)?.health === 'healthy');
   const command = awaited.length === 0 ? undefined : firstBootCommand(runtime, revision);
   if (command === undefined) return said;
-  const boots = await askFirstBoots(runtime, command, awaited);
+  const { boots } = await askFirstBoots(runtime, command, awaited);
   const circumstances = { rollout: group.rollout, updating: revision.spec.updating, now };
   const reports = new Map(said);
   for (const member of awaited) {

@@ -13,19 +13,22 @@ report() {
   exit 0
 }
 
+# whole_log: prints the log after its rotated files, oldest first.
+whole_log() { zcat -f "$Log".{9..1}{.gz,} "$Log" 2>/dev/null; }
+
 # seconds_of LINE: prints the time of a line of the log.
 seconds_of() { date -u -d "${1:0:19}" +%s 2>/dev/null; }
 
 [ -n "$folder" ] || report unknown 0 0
-at=$(grep -anF -m 1 "$folder/sem/config_scripts_user" "$Log" 2>/dev/null | cut -d : -f 1)
+at=$(whole_log | grep -anF -m 1 "$folder/sem/config_scripts_user" | cut -d : -f 1)
 if [ -z "$at" ]; then
-  # The lock exists if the log was rotated, and the result if cloud-init has ended without this module.
+  # The lock exists if that part of the log is deleted, and the result if cloud-init has ended without this module.
   [ -e "$folder/sem/config_scripts_user" ] || [ -e /run/cloud-init/result.json ] || report running 0 0
   report unknown 0 0
 fi
 
-began=$(head -n "$at" "$Log" | grep -aF "running 'init'" | tail -n 1)
-later=$(tail -n "+$at" "$Log" | grep -aE "running 'modules:final'|finish: [a-z-]+/config-scripts[-_]user: ")
+began=$(whole_log | head -n "$at" | grep -aF "running 'init'" | tail -n 1)
+later=$(whole_log | tail -n "+$at" | grep -aE "running 'modules:final'|finish: [a-z-]+/config-scripts[-_]user: ")
 rebooted=0
 [[ $later != *"running 'modules:final'"* ]] || rebooted=1
 ended=${later%%$'\n'*}

@@ -50,8 +50,10 @@ describeOnNodes("the result of a boot script in cloud-init's log", () => {
     expect(await answer()).toMatchObject({ script: 'failed', hasRebooted: true });
   });
 
-  it('is unknown once the log is rotated', async () => {
-    await world.exec(only(), ': >/var/log/cloud-init.log');
+  it('outlasts a rotation of the log, and is unknown once that is deleted', async () => {
+    await world.exec(only(), 'cd /var/log && mv cloud-init.log cloud-init.log.2 && gzip cloud-init.log.2');
+    expect(await answer()).toMatchObject({ script: 'failed' });
+    await world.exec(only(), 'rm /var/log/cloud-init.log.2.gz');
     expect(await answer()).toBeUndefined();
   });
 });

@@ -30,12 +30,14 @@ const hasWorkingScript = async (state: PassState, rollout: Rollout): Promise<boo
     .filter((it) => runs(it) && it.warm === undefined && !it.untagged && isOutdated(it, group))
     .sort((one, other) => other.launchedAt - one.launchedAt)
     .slice(0, MOST_QUERIED_NODES);
-  const boots = await askFirstBoots(runtime, command, old);
-  return [...boots.values()].some((boot) => endedInTime(boot, revision.spec.updating));
+  const { boots, isThrottled } = await askFirstBoots(runtime, command, old);
+  // A needless stop costs one member, and a missing watch all of them.
+  return isThrottled || [...boots.values()].some((boot) => endedInTime(boot, revision.spec.updating));
 };
 
 const mayHaveScript = ({ spec: { flavor, instance } }: Revision): boolean =>
   [
     getAt(flavor.properties, ['Init']),
+    getAt(instance.properties, ['UserDataBase64']),
     ...['UserData', 'LaunchTemplate'].map((key) => getAt(instance.properties, ['RunInstancesInput', key])),
   ].some((value) => value !== undefined && value !== null);
