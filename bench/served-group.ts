@@ -104,6 +104,15 @@ export const startServedGroup = async (shape: Shape) => {
     throw new Error(`${serving()} of ${shape.size} serve after two hours`);
   };
 
+  /** Sends a command that replaces the first member, and watches until its successor serves. */
+  const replaceBy = async (command: (id: string) => Promise<unknown>) => {
+    const [id = ''] = running();
+    const sentAt = clock.now();
+    await completed(clock, () => command(id));
+    await watch((isFull) => isFull && !running().includes(id));
+    return Math.round((clock.now() - sentAt) / 1000);
+  };
+
   let hasRolled = false;
   cloud.events.onEvent((event) => {
     hasRolled ||= event['detail-type'] === 'rollout.succeeded';
@@ -120,6 +129,12 @@ export const startServedGroup = async (shape: Shape) => {
       else if (how === 'host fails') ec2.others.crash(id, 'system');
       else software.kill(id);
       return watch((isFull) => isFull);
+    },
+    destroyInstance: () =>
+      replaceBy((id) => plane.call('Group.ReplaceInstances', { ID, Instances: [id], Confirm: true })),
+    restore: () => {
+      const From = ec2.snapshots().flatMap(({ id, state }) => (state === 'completed' ? id : []));
+      return replaceBy(() => plane.call('Volume.Restore', { ID, From }));
     },
     roll: async () => {
       hasRolled = false;

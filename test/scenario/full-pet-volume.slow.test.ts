@@ -106,6 +106,26 @@ describe('a pet whose volume is always full', () => {
     expect(await problems(world)).toEqual(['disk nearly full']);
   });
 
+  story(
+    'is not called failing while its successor boots, and offers to replace one that stays down',
+    async (world) => {
+      alwaysFull(world);
+      const first = petOf(world);
+      world.others.terminate(first);
+      await world.until('a successor', () =>
+        world.members(ID).some((it) => it.id !== first && it.state === 'running'),
+      );
+      world.software().endBoot(petOf(world));
+      await world.advance(6 * MINUTES);
+      expect(await problems(world)).not.toContain('disk failing');
+      await world.advance(10 * MINUTES);
+      expect(JSON.stringify((await world.view(ID)).State)).toContain(
+        `holdfast group destroy-instance ${ID} ${petOf(world)}`,
+      );
+      expect([launches(world), await problems(world)]).toEqual([2, expect.arrayContaining(['disk failing'])]);
+    },
+  );
+
   for (const OnFailure of ['pause', 'rollback'])
     story(`returns from a bad release with OnFailure: ${OnFailure}`, async (world) => {
       alwaysFull(world);

@@ -1,3 +1,4 @@
+import type { Instant } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 import { type DiskFault, isFullVolume } from '../member/disk-fault.js';
 import type { InstanceRecord } from '../member/instance.js';
@@ -8,19 +9,25 @@ interface PetFacts {
   readonly revision: Pick<Revision, 'spec'>;
 }
 
+/** A new pet is judged this long before the end of its grace, so that the hold is on record when its repair is due. */
+const BEFORE_REPAIR_MS = 60_000;
+
 /**
  * Raises a pet's report of a full volume to `full`, which holds its repair, once a successor would fail in the same way. Some volumes are
- * always full, so only a failure within `Repair.Grace` of the launch shows that the software needs the space. A pet is not held if its
- * successor would have another config: the release may be at fault, or may bring the fix.
+ * always full, so only a failure within `Repair.Grace` of the launch shows that the software needs the space. A slow boot has not
+ * failed yet. A pet is not held if a rollout has launched it, or its successor would have another config: the release may be at fault, or
+ * may bring the fix.
  */
 export const petDiskFault = (
   fault: DiskFault | undefined,
-  { health, healthSince, launchedAt, everHealthy, diskFault: before, configHash }: InstanceRecord,
+  { health, healthSince, launchedAt, everHealthy, diskFault: before, configHash, proving }: InstanceRecord,
   { group: { steady }, revision: { spec } }: PetFacts,
+  now: Instant,
 ): DiskFault | undefined => {
   if (!fault?.isPetVolumeFull || health === 'healthy') return fault;
   const isSettled = configHash === spec.configHash && (steady?.configHash ?? configHash) === configHash;
-  const isEarly = !everHealthy || healthSince - launchedAt < spec.repair.graceSeconds * 1000;
+  const graceEndsAt = launchedAt + spec.repair.graceSeconds * 1000;
+  const isEarly = everHealthy ? healthSince < graceEndsAt : now >= graceEndsAt - BEFORE_REPAIR_MS;
   const hasFailedEarly = isFullVolume(before) || (health === 'unhealthy' && isEarly);
-  return isSettled && hasFailedEarly ? { ...fault, state: 'full' } : fault;
+  return isSettled && proving === undefined && hasFailedEarly ? { ...fault, state: 'full' } : fault;
 };

@@ -123,6 +123,7 @@ beforeAll(() => {
 const LEFT_OUT: readonly (readonly [actions: string, types: string, reason: string])[] = [
   ['cloudwatch:PutMetricAlarm', 'dataset', "a group's alarm watches a metric"],
   ['dynamodb:Query', 'index', 'only the roles that query an index have it'],
+  ['ec2:ModifyInstanceAttribute', 'security-group', 'Holdfast changes only DeleteOnTermination'],
   ['ec2:RunInstances', 'elastic-gpu elastic-inference', 'documents refuse both'],
   [
     'events:DescribeRule events:PutRule events:PutTargets',

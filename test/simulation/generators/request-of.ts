@@ -8,7 +8,7 @@ export type Request = { readonly [M in Method]: { readonly method: M; readonly p
 /** The tag of an instance that a user has launched with `Instance.Provision`. */
 export const BY_HAND = 'by-hand';
 
-/** The request for a user's command. `instance` is the instance that it names. */
+/** The request for a user's command. `instance` is the instance that it names, or the source of a restore. */
 export const requestOf = (command: Exclude<Command, Upload>, instance: () => string): Request => {
   switch (command.do) {
     case 'commit': {
@@ -84,6 +84,10 @@ export const requestOf = (command: Exclude<Command, Upload>, instance: () => str
       const Tags = { 'infrakit.group': command.group, [BY_HAND]: 'true' };
       return { method: 'Instance.Provision', params: { Properties: { RunInstancesInput }, Tags } };
     }
+    case 'take-snapshots':
+      return { method: 'Volume.Snapshot', params: { ID: command.group } };
+    case 'restore':
+      return { method: 'Volume.Restore', params: { ID: command.group, From: [instance()] } };
     case 'destroy-instance':
       return { method: 'Instance.Destroy', params: { IDs: [instance()] } };
     case 'report': {

@@ -120,8 +120,11 @@ export type Command = { readonly asInfraKit?: true } & (
         | 'watch'
         | 'override'
         | 'provision'
+        | 'take-snapshots'
         | 'rotate-tokens';
     })
+  /** `luck` chooses among the group's completed snapshots, or among its available volumes. */
+  | (OfInstance & { readonly do: 'restore'; readonly from: 'snapshot' | 'volume' })
   | (OfGroup & { readonly do: 'retire'; readonly address: string })
   | (OfInstance & { readonly do: 'replace' | 'shrink' | 'destroy-instance' })
   /** With `now`, the member is reported unhealthy without a grace period. */

@@ -16,13 +16,22 @@ const CALLS = [
   'DescribeVolumes',
   'ModifyVolume',
 ];
+const SNAPSHOT_CALLS = [
+  'CreateSnapshots',
+  'DeleteSnapshot',
+  'CreateVolume',
+  'CreateTags',
+  'TerminateInstances',
+];
 const ZONES = ['eu-west-1a', 'eu-west-1b', 'eu-west-1c'];
 
 /** Adds a group with its own random numbers, so that the rest of the story stays as it is. */
 export const volumesIn = (seed: number, lengthMs: number): readonly Step[] => {
   if (seed % ONE_IN !== REST) return [];
   const luck = dice(seededRandom(seed * 5003 + 71));
+  const snapshotLuck = dice(seededRandom(seed * 5009 + 73));
   const wanted: Wanted = {
+    ...(snapshotLuck.chance(0.6) && { keys: { Backup: { Snapshots: { Every: '10m', Keep: 1 } } } }),
     kind: 'named',
     size: luck.from(1, 3),
     version: 0,
@@ -35,7 +44,41 @@ export const volumesIn = (seed: number, lengthMs: number): readonly Step[] => {
     ...Array.from({ length: luck.from(1, 3) }, () => mishap(luck, lengthMs)),
     ...Array.from({ length: luck.from(0, 3) }, () => changed(luck, wanted, lengthMs)),
     ...(luck.chance(0.5) ? releases(luck, wanted, lengthMs) : []),
+    ...(snapshotLuck.chance(0.7) ? restores(snapshotLuck, lengthMs) : []),
   ];
+};
+
+/** A user takes a set, restores snapshots, and may return to a replaced volume. Each restore meets a fault of its calls. */
+const restores = (luck: Dice, lengthMs: number): readonly Step[] => [
+  { at: 120_000 + luck.upTo(lengthMs / 2), do: 'take-snapshots', ...OF },
+  ...Array.from({ length: luck.from(1, 3) }, (): readonly Step[] => {
+    const at = 240_000 + luck.upTo(lengthMs);
+    const restore = { do: 'restore', ...OF, luck: luck.fraction() } as const;
+    return [
+      { at: at - luck.upTo(20_000), do: 'fault', rule: snapshotFault(luck) },
+      { ...restore, at, from: 'snapshot' },
+      ...(luck.chance(0.4)
+        ? [{ ...restore, at: at + luck.from(1, 300) * 1000, from: 'volume' } as const]
+        : []),
+    ];
+  }).flat(),
+];
+
+const snapshotFault = (luck: Dice): FaultRule => {
+  const call = { service: 'EC2', operation: luck.one(SNAPSHOT_CALLS), times: luck.from(1, 3) } as const;
+  return luck.one<FaultRule>([
+    { kind: 'answer-lost', ...call },
+    { kind: 'throttle', ...call },
+    { kind: 'crash', when: luck.one(['before', 'after']), service: 'EC2', operation: call.operation },
+    {
+      kind: 'read-lag',
+      operation: luck.one(['DescribeSnapshots', 'DescribeVolumes']),
+      ms: 120_000,
+      forMs: 300_000,
+    },
+    { kind: 'snapshot-fails', times: 1 },
+    { kind: 'slow-snapshot', ms: luck.from(30, 600) * 1000, times: 1 },
+  ]);
 };
 
 const trouble = (luck: Dice, lengthMs: number): Step => ({

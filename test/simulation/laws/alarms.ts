@@ -13,7 +13,8 @@ const needsPerson: Explains = ({ Level, Group }) => Level !== 'notice' && Group 
 
 /** The entry that explains each alarm, by the alarm's metric. A test compares the keys with the template. */
 export const ENTRY_OF: Readonly<Record<string, Explains>> = {
-  OldestDivergenceSeconds: needsPerson,
+  // The notice of a pet that has lost its disks raises the alarm in its first hour.
+  OldestDivergenceSeconds: (it) => needsPerson(it) || it.Diagnosis?.Kind === 'pet-emptied',
   BreakersOpen: named('breaker open', 'breaker overridden'),
   RolloutsStuck: named('rollout stuck', 'rollout failed', 'rollout stopped'),
   QuorumsLost: named('quorum lost', 'cluster down'),

@@ -32,7 +32,7 @@ const HARMLESS: ReadonlySet<Action['do']> = new Set([
   ...(['scale', 'replace', 'shrink', 'set-aside', 'take-back', 'evacuate', 'reopen'] as const),
   ...(['freeze', 'thaw', 'freeze-fleet', 'thaw-fleet', 'stop-update', 'resume', 'restart'] as const),
   ...(['fill-queue', 'finish-job', 'interrupt', 'rebalance', 'pause-sweeps', 'stop-execution'] as const),
-  ...(['set-load', 'refresh', 'declare-emergency', 'upload-bad-file'] as const),
+  ...(['set-load', 'refresh', 'declare-emergency', 'upload-bad-file', 'take-snapshots'] as const),
 ]);
 
 /** Systems Manager reports an agent as lost after this time. */
@@ -207,10 +207,23 @@ const chosen = (
 /** The instance that a command is about. One that was detached is no member, and is known by its group's status. */
 const namedBy = (world: SimulatedWorld, command: Exclude<Command, Upload>): string => {
   if (!('luck' in command)) return '';
+  if (command.do === 'restore') return restoreSource(world, command);
   if (command.do !== 'take-back' || command.as !== 'detached') return chosen(world, command);
   const { aside = [] } = world.planes[command.plane].table.groups.get(command.group) ?? {};
   const detached = aside.filter(({ as }) => as === 'detached');
   return detached[Math.floor(command.luck * detached.length)]?.instance ?? chosen(world, command);
+};
+
+const restoreSource = (
+  { cloud: { ec2 }, planes }: SimulatedWorld,
+  { plane, group, from, luck }: Extract<Command, { do: 'restore' }>,
+): string => {
+  const sources = (from === 'snapshot' ? ec2.snapshots() : ec2.volumes())
+    .filter(({ state }) => state === 'completed' || state === 'available')
+    .filter(({ tags }) => tags['holdfast.stack'] === planes[plane].stack && tags['infrakit.group'] === group);
+  const source = sources[Math.floor(luck * sources.length)];
+  if (source === undefined) throw new Error(`group "${group}" has no ${from} to restore`);
+  return source.id;
 };
 
 /** Known refusals are accepted. An unexpected error is a violation. */

@@ -290,10 +290,11 @@ const untagStrangers = ({ cloud: { ec2 } }: SimulatedWorld, refusal: string): vo
       ec2.others.untag(id, ['infrakit.group']);
 };
 
-/** Users restore volumes that read as zeros. */
+/** Users restore volumes that read as zeros, or that came from the snapshot of an empty one. */
 const restoreVolumes = ({ cloud: { ec2 } }: SimulatedWorld): void => {
-  for (const { id, holds, formats, state } of ec2.volumes())
-    if (holds === 'zeros' && formats > 0 && state !== 'deleted') ec2.others.writeVolume(id, 'data');
+  for (const { id, holds, formats, state, snapshot } of ec2.volumes())
+    if ((snapshot !== undefined || (holds === 'zeros' && formats > 0)) && state !== 'deleted')
+      ec2.others.writeVolume(id, 'data');
 };
 
 const forgetLostVolumes = async (world: SimulatedWorld): Promise<void> => {

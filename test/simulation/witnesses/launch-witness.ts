@@ -1,5 +1,6 @@
 import type { Json } from '../../../lib/core/base/json.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
+import { dataFolderOf } from '../../../lib/local/models/disks.js';
 import type { PlaneName } from '../generators/story.js';
 import type { Plane } from '../runner/plane.js';
 import { allowanceInForce, allowanceOf, hasShards, highestCeiling, mostUnavailable } from './budget.js';
@@ -70,6 +71,10 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
     if (asked === undefined) skip('token');
     else check('token', came <= asked, () => `${name}: ${came} of ${asked} ordered`);
     if (slot !== undefined) {
+      // Outside a cluster, a pet whose volumes are in another zone shares nothing with its ending instance.
+      const hasOwnVolumes =
+        truth.disksOf(entry.id).length > 0 &&
+        dataFolderOf(cloud.ec2.instance(entry.id)?.userData) === undefined;
       const other = cloud.ec2.books
         .all()
         .find(
@@ -77,6 +82,7 @@ export const witnessLaunches = ({ cloud, planes, truth, check, skip, note }: Par
             it.id !== entry.id &&
             it.state !== 'terminated' &&
             !it.foreign &&
+            !(it.state === 'shutting-down' && it.zone !== entry.zone && hasOwnVolumes) &&
             !truth.isLeft(it.id, plane.stack, group) &&
             it.tagsAtLaunch['holdfast.stack'] === stack &&
             it.tagsAtLaunch['infrakit.group'] === group &&

@@ -60,7 +60,7 @@ export const missingExtras = (
 ): readonly string[] => {
   const { Backup, Alarm = false } = Object(propertiesOf(table, group));
   const since = cloud.clock.now() - truth.backedUpAt;
-  const isLate = Backup !== undefined && since > (parseDuration(Backup.Every) ?? 0) + 60_000;
+  const isLate = Backup?.Every !== undefined && since > (parseDuration(Backup.Every) ?? 0) + 60_000;
   const hasAlarm = cloud.cloudwatch
     .alarms()
     .some(({ definition }) => definition.AlarmName?.endsWith(group.id));

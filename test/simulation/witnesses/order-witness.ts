@@ -387,6 +387,9 @@ const checkEnds = (
     const live = truth.members(stack, group.id).filter(({ id }) => !leaving.has(id) && !standing.has(id));
     const sight = live.find(({ id }) => id === instance);
     leaving.add(instance);
+    // No budget, standby or protection holds the pet that a user restores.
+    if (group.restores?.some(({ slot }) => slot === truth.tagsOf(instance)?.['infrakit.logical_id']))
+      continue;
     const isNamed = group.destroying.some((it) => it.instance === instance);
     const isDue = isNamed || truth.taken.has(instance);
     if (standing.size > 0) check('standby', !standing.has(instance) || isDue, () => what);

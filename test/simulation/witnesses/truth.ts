@@ -255,6 +255,11 @@ export class Truth {
     return disks;
   }
 
+  /** The snapshot that a volume was created from. */
+  snapshotOf(volume: string): string | undefined {
+    return this.#cloud.ec2.volumes().find(({ id }) => id === volume)?.snapshot;
+  }
+
   /** An instance that was launched for a volume is not in service without it, unless it has served and the volume is no longer declared. */
   #hasDisks(id: string): boolean {
     const { ec2 } = this.#cloud;

@@ -57,7 +57,7 @@ export const RULES = {
   zone: 'no instance is launched in another zone than that of its volumes',
   expected: 'no member counts as having lost a volume that its boot script does not mount',
   given: 'no instance gets a volume that its boot script does not mount',
-  kept: 'no volume leaves the record, or gets another in its place, without a command',
+  kept: 'no volume leaves the record, or gets another in its place, without a command, and a pet keeps its newest snapshot',
   listed: 'no member leaves the list of its cluster while its disk comes back with another instance',
   late: 'no command changes a node long after it was sent',
   format: 'no disk is formatted again once a healthy member has had it',

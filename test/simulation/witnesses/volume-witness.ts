@@ -1,4 +1,5 @@
 import type { GroupRecord } from '../../../lib/core/group/group-record.js';
+import type { VolumeRecord } from '../../../lib/core/volumes/volume.js';
 import type { AuthorisedCall } from '../../../lib/local/authorise.js';
 import type { LocalCloud } from '../../../lib/local/local-cloud.js';
 import { bootDisks } from '../../../lib/local/models/disks.js';
@@ -22,7 +23,7 @@ const doubled = (group: GroupRecord | undefined): readonly string[] => {
 };
 
 /**
- * Wraps a function's store. No write of a pass forgets a volume or replaces it with another; only users may do that. A member that
+ * Wraps a function's store. No write of a pass forgets a volume or replaces it with another; only users may do that, as by a restore. A member that
  * boots for none but recorded volumes loses no other.
  */
 export const watchVolumes = (
@@ -44,9 +45,14 @@ export const watchVolumes = (
     }
   },
   update: async (id, change, guard) => {
-    const before = idsOf(table.groups.get(id));
+    const { volumes: before = [], restores = [] } = table.groups.get(id) ?? {};
     const after = await store.update(id, change, guard);
-    const lost = before.filter((volume) => !idsOf(after).includes(volume));
+    const isRestored = ({ slot, name }: VolumeRecord) => {
+      const part = restores.find((it) => it.slot === slot)?.parts.find((it) => it.name === name);
+      const next = after.volumes?.find((it) => it.slot === slot && it.name === name)?.id;
+      return part !== undefined && next !== undefined && [next, truth.snapshotOf(next)].includes(part.from);
+    };
+    const lost = before.flatMap((it) => (idsOf(after).includes(it.id) || isRestored(it) ? [] : it.id));
     if (before.length > 0)
       check('kept', lost.length === 0, () => `group "${id}": a pass takes ${lost.join(', ')} off the record`);
     const [place] = doubled(after);
@@ -99,13 +105,33 @@ export const witnessVolumes = ({ cloud, truth, check, skip }: Parts) => {
     else if (isAgain) skip('format');
     formatted.set(id, formats);
   });
+  /** No manual snapshot expires, and none without a newer completed one of its pet. */
+  const checkExpiry = (id: string): void => {
+    const gone = ec2.snapshots().find((it) => it.id === id);
+    if (gone === undefined || gone.state === 'error') return;
+    const keys = ['holdfast.snapshot-of', 'holdfast.snapshot-pet'];
+    const isSuperseded = ec2
+      .snapshots()
+      .some(
+        (it) =>
+          it.state === 'completed' && it.at > gone.at && keys.every((key) => it.tags[key] === gone.tags[key]),
+      );
+    check(
+      'kept',
+      isSuperseded && !gone.description?.startsWith('manual'),
+      () => `${id} (${gone.description}) is deleted`,
+    );
+  };
   return {
     call: ({ operation, input }: Pick<AuthorisedCall, 'operation' | 'input'>): void => {
+      if (operation === 'DeleteSnapshot') checkExpiry(Object(input).SnapshotId);
       if (operation !== 'CreateVolume') return;
       const { TagSpecifications: [{ Tags = [] } = {}] = [], ClientToken } = Object(input);
       const tags: Readonly<Record<string, string>> = Object.fromEntries(
         Tags.map(({ Key, Value }: { Key: string; Value: string }) => [Key, Value]),
       );
+      // A restore's volume takes no place until the write that exchanges the records.
+      if (tags['holdfast.restored'] === 'pending') return;
       const keys = ['holdfast.stack', 'infrakit.group', 'infrakit.logical_id', 'holdfast.volume'];
       const other = ec2
         .volumes()
