@@ -1,5 +1,6 @@
 import { Stack as CdkStack } from 'aws-cdk-lib';
 import { afterEach, describe, expect, it } from 'vitest';
+import { UNREADABLE_STATUS } from '../../lib/app/group-resource.js';
 import { seededRandom } from '../../lib/local/seeded-random.js';
 import { Account } from '../simulation/deployments/account.js';
 import { type App, IMAGES, OLD_TYPE, type Stateful } from '../simulation/deployments/app.js';
@@ -8,6 +9,8 @@ import { Stack, type Trouble } from '../simulation/deployments/stack.js';
 import { type Templates, templatesOf } from '../simulation/deployments/synthesize.js';
 import { dice } from '../simulation/generators/dice.js';
 import { LIMIT_MS } from '../support/scenario/scenario.js';
+import { pets } from '../support/scenario/scenario-specs.js';
+import { stackResource } from '../support/scenario/scenario-stack.js';
 import { ENV, pet, statefulApp } from '../support/stateful-app.js';
 import { startWorld, type World } from '../support/world.js';
 
@@ -52,7 +55,7 @@ async function anAccount() {
   return { world, stack, deploy, members, cli: new CommandLine(world, stacks) };
 }
 
-const REFUSAL = /lacks the protected group \w+\/kv.*Volumes or a quorum protect a group too/;
+const REFUSAL = /lacks the protected group \w+\/kv.*protected by default/;
 
 describe('a deployment that lacks a group with data', { timeout: LIMIT_MS }, () => {
   it('fails each time, as group diff says, also after a destroy, until Protect: false was deployed', async () => {
@@ -112,6 +115,22 @@ describe('a stack that loses its last group', { timeout: LIMIT_MS }, () => {
     await world.advance(600);
     expect(members()).toEqual([]);
   });
+
+  it.each(['UPDATE_IN_PROGRESS', UNREADABLE_STATUS])(
+    'keeps such a cluster if the status reads %s, until the stack is deleted',
+    async (status) => {
+      const { world, members } = await anAccount();
+      const send = stackResource(world, 'Data/Kv', pets('kv', ['10.0.1.20'], { plugin: 'etcd' }), {
+        Wait: 'true',
+      });
+      await send('Create');
+      expect([(await send('Delete', { status })).Status, members().length]).toEqual(['FAILED', 1]);
+      expect([(await send('Delete', { status: 'DELETE_IN_PROGRESS' })).Status, members()]).toEqual([
+        'SUCCESS',
+        [],
+      ]);
+    },
+  );
 
   it('destroys such a cluster after Protect: false', async () => {
     const { deploy, members } = await anAccount();

@@ -3,7 +3,7 @@ import type { SpecDocument } from '../../lib/app/api-types.js';
 import { groupId } from '../../lib/core/base/ids.js';
 import { holdfast } from '../advice/operator.js';
 import { scenario } from '../support/scenario/scenario.js';
-import { cattle } from '../support/scenario/scenario-specs.js';
+import { cattle, pets } from '../support/scenario/scenario-specs.js';
 import type { World } from '../support/world.js';
 
 const KEY = 'groups/web.json';
@@ -66,6 +66,22 @@ describe('an unchanged upload', () => {
     await world.settle('web', 1800);
     expect(images(world)).toEqual(['ami-0def', 'ami-0def']);
   });
+
+  story(
+    'is ignored after an exchange of pets, and not after a shrink or a change of Allow',
+    async (world) => {
+      const named = (ids: string[], properties = {}) =>
+        pets('web', ids, { properties: { Backup: { Snapshots: false }, ...properties } });
+      const file = named(['a', 'b']);
+      await upload(world, file);
+      await operate(world, 'group commit -', named(['a'], { Allow: ['shrink'] }));
+      expect(await upload(world, file)).toMatchObject(COMMITTED);
+      await operate(world, 'group commit -', named(['a', 'c']));
+      expect(await upload(world, file)).toMatchObject(ignored(/upload it first with the LogicalIDs/));
+      for (const next of [named(['a', 'c']), file]) await upload(world, next);
+      expect((await world.view('web')).LogicalIDs).toEqual(['a', 'b']);
+    },
+  );
 
   story('keeps an automatic rollback, which a revert and a fix follow', async (world) => {
     const release = web('ami-0bad', { Updating: { HealthTimeout: '2m', OnFailure: 'rollback' } });

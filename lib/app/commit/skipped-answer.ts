@@ -1,6 +1,8 @@
-import { changedPaths } from '../../core/base/json-path.js';
+import type { Json } from '../../core/base/json.js';
+import { changedPaths, getAt } from '../../core/base/json-path.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { type AppliedDocument, asStored } from '../../core/revision/applied-document.js';
+import { driftedPaths } from '../../core/revision/compare-documents.js';
 import { describeChange } from '../../core/revision/describe-change.js';
 import { isRolledBack, leftRevision } from '../../core/revision/history.js';
 import { hasConverged } from '../../core/revision/revision-standing.js';
@@ -77,24 +79,34 @@ const WATCH_STATES = {
   destroyed: 'destroyed',
 };
 
-const differingPaths = async ({ store }: Runtime, record: GroupRecord, written: ParsedSpec) => {
-  const stored = (await store.spec(record.id, record.specHash))?.properties ?? null;
-  return changedPaths(stored, asStored(written.properties, stored));
+/** Says how to apply an unchanged document, or returns `undefined` if its group differs from it only in its size. */
+export const howToApply = async (runtime: Runtime, written: ParsedSpec): Promise<string | undefined> => {
+  const record = await runtime.store.read(written.spec.id);
+  const anyChange = 'change any value, such as a tag';
+  if (record === undefined || record.watch === 'destroyed' || record.watch === 'destroying') return anyChange;
+  const live = (await runtime.store.spec(record.id, record.specHash))?.properties ?? null;
+  if (record.watch !== 'watched' || driftedPaths(written.properties, live).length > 0)
+    return written.spec.allow.includes('overwrite') ? anyChange : 'add "Allow": ["overwrite"]';
+  // A later change of `Allocation` outlasts every document that repeats its own.
+  return exchangesPets(written.properties, live)
+    ? `upload it first with the LogicalIDs that holdfast group inspect ${record.id} shows`
+    : undefined;
 };
 
-/** A later scale stays in effect after any commit of the document, so it does not count. */
-export const differsBeyondSize = async (runtime: Runtime, written: ParsedSpec): Promise<boolean> => {
-  const record = await runtime.store.read(written.spec.id);
-  if (record?.watch !== 'watched') return true;
-  return (await differingPaths(runtime, record, written)).some(([key]) => key !== 'Allocation');
+/** Whether each of the two documents has a pet that the other lacks. */
+const exchangesPets = (one: Json, other: Json): boolean => {
+  const petsOf = (properties: Json) => [getAt(properties, ['Allocation', 'LogicalIDs']) ?? []].flat();
+  const hasOwn = (a: Json, b: Json) => petsOf(a).some((id) => !petsOf(b).includes(id));
+  return hasOwn(one, other) && hasOwn(other, one);
 };
 
 const difference = async (
-  runtime: Runtime,
+  { store }: Runtime,
   { record, written, applied }: Skipped,
 ): Promise<string | undefined> => {
   if (record.watch !== 'watched') return `the group is ${WATCH_STATES[record.watch]}`;
-  const paths = await differingPaths(runtime, record, written);
+  const stored = (await store.spec(record.id, record.specHash))?.properties ?? null;
+  const paths = changedPaths(stored, asStored(written.properties, stored));
   if (paths.length === 0) return undefined;
   const [last] = record.history.filter(({ number }) => number > applied.revision);
   return `${keyNames(paths)}${last === undefined ? '' : `; the last change was ${describeChange(last)}`}`;

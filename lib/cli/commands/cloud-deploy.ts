@@ -63,7 +63,8 @@ export const deployTemplate: Command = {
     // Loaded only here: the flavors are slow to load.
     const { LocalStacks, requireNoneDropped } = await import('../local-stacks.js');
     const [stack, stacks] = [basename(file, TEMPLATE), await LocalStacks.read(target)];
-    const lacking = stacks.removedFrom(stack, groups);
+    // Standard input names no stack, so two templates from there may belong to different ones.
+    const lacking = file === '-' ? [] : stacks.removedFrom(stack, groups);
     if (groups.length + lacking.length === 0) throw usage(`"${file}" declares no group of Holdfast`);
     const elsewhere = lacking.length === 0 ? [] : groupIdsIn(await otherStacks(context, file));
     requireNoneDropped(lacking, elsewhere);
