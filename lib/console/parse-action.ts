@@ -35,6 +35,16 @@ const SCHEMA: z.ZodType<Action> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('restart'), group, pretend: flag, ...consent }),
   z.strictObject({ kind: z.literal('replace'), group, instances, pretend: flag, ...consent }),
   z.strictObject({ kind: z.literal('set-aside'), group, instance, as, reason: z.string(), for: z.string() }),
+  z.strictObject({ kind: z.literal('snapshot'), group }),
+  z.strictObject({ kind: z.literal('set-progress'), group, set: z.string().min(1) }),
+  z.strictObject({
+    kind: z.literal('restore'),
+    group,
+    from: z.array(z.string().min(1)).min(1),
+    only: flag,
+    pretend: flag,
+    ...consent,
+  }),
   z.strictObject({ kind: z.literal('take-back'), group, instance, as }),
   z.strictObject({
     kind: z.literal('freeze'),

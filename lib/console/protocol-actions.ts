@@ -44,6 +44,17 @@ export type Action =
       readonly instances: readonly string[];
       readonly pretend?: boolean;
     })
+  /** Orders a set of snapshots of each pet. */
+  | { readonly kind: 'snapshot'; readonly group: string }
+  | { readonly kind: 'set-progress'; readonly group: string; readonly set: string }
+  /** Gives a pet the data of snapshots, or of its former volumes. With `only`, its other volumes stay as they are. */
+  | (Consent & {
+      readonly kind: 'restore';
+      readonly group: string;
+      readonly from: readonly string[];
+      readonly only?: boolean;
+      readonly pretend?: boolean;
+    })
   /** Protects an instance, puts it in standby or detaches it, `for` a duration such as `4h`. */
   | {
       readonly kind: 'set-aside';
@@ -109,6 +120,8 @@ export type Result =
   | { readonly kind: 'spec'; readonly text: string }
   /** The result of `events`: oldest first; `all` when there are none before them. */
   | { readonly kind: 'events'; readonly events: readonly TimelineEvent[]; readonly all: boolean }
+  /** `pets` is the number that will have the set after `snapshot`, and that have begun it after `set-progress`. */
+  | { readonly kind: 'set'; readonly set: string; readonly pets: number }
   | { readonly kind: 'done'; readonly message: string };
 
 export interface PlanView {

@@ -15,6 +15,7 @@ import { isWaiting, RolloutPanel } from './rollout-panel.js';
 import { Side } from './side.js';
 import { SizeHistory } from './size-history.js';
 import { Skeleton } from './skeleton.js';
+import { SnapshotsPanel } from './snapshots-panel.js';
 import { VolumesPanel } from './volumes-panel.js';
 
 /** One group: its problems, its instances, then its limits and history. */
@@ -41,6 +42,7 @@ export const GroupPage = () => {
         <ClusterPanel group={group} />
         <BackupPanel group={group} />
         <VolumesPanel group={group} />
+        <SnapshotsPanel key={`snapshots ${group.id}`} group={group} />
         <HistoryChart lanes={[{ group: group.id, marks: group.marks ?? [] }]} />
       </div>
       <Side group={group} />

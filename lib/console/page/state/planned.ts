@@ -3,7 +3,10 @@ import { act, readVisibly, tellOutcome } from './act.js';
 import { ask, type Question } from './dialogs.js';
 import { tell, whilePending } from './notes.js';
 
-type Confirmable = Extract<Action, { kind: 'commit' | 'scale' | 'rollback' | 'restart' | 'replace' }>;
+type Confirmable = Extract<
+  Action,
+  { kind: 'commit' | 'scale' | 'rollback' | 'restart' | 'replace' | 'restore' }
+>;
 
 interface Running extends Pick<Question, 'verb' | 'onCancel'> {
   /** The plans that the user has seen. */

@@ -1,0 +1,37 @@
+import type { Params } from '../app/api-types.js';
+import { Failure } from '../cli/failure.js';
+import type { Target } from '../cli/target/target.js';
+import type { Action, Result } from './protocol.js';
+
+type Request = Pick<Params<'Volume.Restore'>, 'RequestId' | 'BasedOn'>;
+
+/** Plans a restore in the words of the CLI's question, or begins it. */
+export const restorePet = async (
+  target: Target,
+  { group: ID, from: From, only, pretend }: Extract<Action, { kind: 'restore' }>,
+  request: Request,
+): Promise<Result> => {
+  const answer = await target.call('Volume.Restore', {
+    ID,
+    From,
+    ...(only && { Only: true }),
+    ...(pretend ? { Pretend: true } : request),
+  });
+  const { Pet, Plan, Names, Frozen, Edit } = answer;
+  if (pretend) {
+    const [basedOn = 0] = Object.values(answer.BasedOn);
+    const plan = { group: ID, plan: Plan.join('\n'), changed: Names.length > 0, destroys: 0, warnings: [] };
+    return { kind: 'plans', plans: [{ ...plan, basedOn }] };
+  }
+  const begins = `the restore of ${Pet} ${Frozen ? 'begins when you thaw the group' : 'has begun'}`;
+  const edit = Edit === undefined ? '' : `. It has no instance until you commit this edit: ${Edit}`;
+  return { kind: 'done', message: `${begins}${edit}. Once it has ended, you can undo it under Snapshots` };
+};
+
+/** How many pets have begun the set that a user has ordered. @throws {Failure} if EC2 has refused one. */
+export const setProgress = async (target: Target, ID: string, set: string): Promise<Result> => {
+  const { Sets, Refused = [] } = await target.call('Volume.Snapshots', { ID, Set: set });
+  const failures = Refused.map(({ LogicalID, Reason }) => `${LogicalID}: ${Reason}`);
+  if (failures.length > 0) throw new Failure('Refused', `no snapshot was taken of ${failures.join('; ')}`);
+  return { kind: 'set', set, pets: new Set(Sets.map(({ LogicalID }) => LogicalID)).size };
+};

@@ -1,0 +1,136 @@
+import { useSignal } from '@preact/signals';
+import { plural } from '../../../core/text/plural.js';
+import type { GroupDetail } from '../../protocol.js';
+import { offers } from '../format/offers.js';
+import { lengthText, momentText } from '../format/time.js';
+import { askRestore, askSnapshot } from '../state/snapshots.js';
+import { now, readOnly } from '../state/store.js';
+import { Status } from './status.js';
+
+type Snapshots = NonNullable<GroupDetail['snapshots']>;
+
+/** A longer list shows this many sets until the reader asks for all. */
+const FIRST_SETS = 5;
+
+/** The snapshots of a group's pets, newest first, and its open restores. */
+export const SnapshotsPanel = ({ group }: { readonly group: GroupDetail }) => {
+  const showsAll = useSignal(false);
+  if (group.snapshots === undefined) return null;
+  const { sets, older, schedule, restores = [], error } = group.snapshots;
+  const shown = showsAll.value ? sets : sets.slice(0, FIRST_SETS);
+  return (
+    <section class="block" aria-label="Snapshots">
+      <h2>
+        Snapshots{' '}
+        <span class="soft">
+          {schedule
+            ? `one every ${lengthText(schedule.EverySeconds * 1000)}, ${schedule.Keep} kept`
+            : 'no schedule'}
+        </span>
+      </h2>
+      {restores.map(({ LogicalID, Step }) => (
+        <p key={`${LogicalID} ${Step}`}>
+          <Status sign="turn" tone="busy" word={`restoring ${LogicalID}: ${Step}`} />
+        </p>
+      ))}
+      {schedule?.Failure === undefined ? null : (
+        <p>
+          <Status sign="cross" tone="bad" word={`the last snapshot failed for ${schedule.Failure}`} />
+        </p>
+      )}
+      {error === undefined ? null : (
+        <p>
+          <Status sign="alert" tone="doubt" word={`the list could not be read: ${error}`} />
+        </p>
+      )}
+      {sets.length === 0 ? (
+        error === undefined && <p class="soft">No snapshot yet.</p>
+      ) : (
+        <ul class="snapshot-sets">
+          {shown.map((set) => (
+            <SetRow key={set.Snapshots[0]?.ID} group={group} set={set} />
+          ))}
+        </ul>
+      )}
+      {older > 0 && showsAll.value ? (
+        <p class="soft">
+          <code>holdfast volume snapshots {group.id}</code> lists {plural(older, 'older set')}.
+        </p>
+      ) : null}
+      <div class="buttons">
+        {offers(group, 'snapshot') ? (
+          <button
+            type="button"
+            class="button"
+            disabled={readOnly.value !== undefined}
+            onClick={() => askSnapshot(group.id)}
+          >
+            Take snapshot…
+          </button>
+        ) : null}
+        {restores.length === 0 && offers(group, 'restore') ? <UndoButtons group={group} /> : null}
+        {shown.length === sets.length ? null : (
+          <button type="button" class="button" onClick={() => (showsAll.value = true)}>
+            Show all {sets.length}
+          </button>
+        )}
+      </div>
+    </section>
+  );
+};
+
+/** Returns each restored pet to the volumes that it had before. */
+const UndoButtons = ({ group: { id, volumes = [] } }: { readonly group: GroupDetail }) => {
+  const former = volumes.filter(({ isFormer }) => isFormer);
+  return (
+    <>
+      {[...new Set(former.map(({ slot }) => slot))].map((pet) => {
+        const from = former.filter(({ slot }) => slot === pet).map((volume) => volume.id);
+        return (
+          <button
+            key={pet}
+            type="button"
+            class="button"
+            disabled={readOnly.value !== undefined}
+            onClick={() => askRestore(id, pet, { from, only: true })}
+          >
+            Undo the restore of {pet}…
+          </button>
+        );
+      })}
+    </>
+  );
+};
+
+const SetRow = ({ group, set }: { readonly group: GroupDetail; readonly set: Snapshots['sets'][number] }) => {
+  const { LogicalID, Time, Reason, State, Snapshots: disks } = set;
+  const time = momentText(Date.parse(Time), now.peek());
+  // Only a volume can be restored in place, and one snapshot brings its set.
+  const source = disks.find(({ Name }) => Name !== undefined)?.ID;
+  return (
+    <li>
+      <div>
+        <p>
+          <strong>{LogicalID}</strong> {time} <span class="chip still">{Reason}</span>{' '}
+          {State === 'completed' ? null : <span class={State === 'error' ? 'bad' : 'busy'}>{State}</span>}
+        </p>
+        {disks.map(({ ID, Name = 'other disk', SizeGiB }) => (
+          <p key={ID} class="soft">
+            <span class="code">{ID}</span> {Name}, {SizeGiB} GiB
+          </p>
+        ))}
+      </div>
+      {source !== undefined && State === 'completed' && offers(group, 'restore') ? (
+        <button
+          type="button"
+          class="button"
+          aria-label={`Restore ${LogicalID} from ${source}`}
+          disabled={readOnly.value !== undefined}
+          onClick={() => askRestore(group.id, LogicalID, { from: [source] })}
+        >
+          Restore…
+        </button>
+      ) : null}
+    </li>
+  );
+};

@@ -1,0 +1,47 @@
+import { plural } from '../../../core/text/plural.js';
+import type { Answer } from '../../protocol.js';
+import { act, tellOutcome } from './act.js';
+import { ask } from './dialogs.js';
+import { whilePending } from './notes.js';
+import { askPlanned } from './planned.js';
+
+const POLL_MS = 2_000;
+const MAX_POLLS = 30;
+
+const done = (message: string): Answer => ({ ok: true, result: { kind: 'done', message } });
+
+/** Orders a set, and waits until each pet has begun it: a pass takes it, and EC2 may refuse. */
+const takeSnapshot = async (group: string): Promise<Answer> => {
+  const ordered = await act({ kind: 'snapshot', group });
+  if (!ordered.ok || ordered.result.kind !== 'set') return ordered;
+  const { set, pets } = ordered.result;
+  for (let polls = 0; polls < MAX_POLLS; polls += 1) {
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    const progress = await act({ kind: 'set-progress', group, set });
+    if (!progress.ok) return progress;
+    if (progress.result.kind === 'set' && progress.result.pets >= pets)
+      return done(
+        `the snapshot of ${plural(pets, 'pet')} has begun, and can be restored once it is completed`,
+      );
+  }
+  const message = `the snapshot ${set} is ordered, but has not begun for every pet; the list shows it when it has`;
+  return { ok: false, error: { code: 'Unanswered', message, issues: [] } };
+};
+
+export const askSnapshot = (group: string): void =>
+  ask({
+    title: `Take a snapshot of ${group}?`,
+    lines: ["Takes a snapshot of each pet's disks, which stays, and is billed, until you delete it."],
+    verb: 'Take snapshot',
+    run: async () => tellOutcome(await whilePending(takeSnapshot(group))),
+  });
+
+export const askRestore = (
+  group: string,
+  pet: string,
+  sources: { readonly from: readonly string[]; readonly only?: boolean },
+): Promise<void> =>
+  askPlanned(
+    { kind: 'restore', group, ...sources },
+    { title: `Restore ${pet} of ${group}?`, lines: [], verb: 'Restore' },
+  );

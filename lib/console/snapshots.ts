@@ -1,0 +1,42 @@
+import type { GroupView } from '../app/api-types.js';
+import type { SnapshotSetView } from '../app/views/snapshot-views.js';
+import { Failure } from '../cli/failure.js';
+import type { Target } from '../cli/target/target.js';
+import type { GroupDetail } from './protocol.js';
+
+/** The interval between reads while the group does not change, and while a set is awaited. Each read calls EC2. */
+const ASK_MS = 60_000;
+const PENDING_MS = 5_000;
+
+/** A large group's older sets are left to the CLI. */
+const MAX_SETS = 200;
+
+type Ask = (view: GroupView, now: number, lastEvent?: string) => Promise<GroupDetail['snapshots']>;
+
+/** Reads the snapshots of a group of pets when it has news, and otherwise rarely. */
+export const snapshotsOf = (target: Target, id: string): Ask => {
+  let last: { readonly of: string; readonly at: number } | undefined;
+  let sets: readonly SnapshotSetView[] = [];
+  let error: string | undefined;
+  return async ({ LogicalIDs, InstancePlugin, Snapshots, Restores }, now, lastEvent) => {
+    if (LogicalIDs === undefined || InstancePlugin !== undefined) return undefined;
+    const of = JSON.stringify([Snapshots, lastEvent]);
+    const everyMs = sets.some(({ State }) => State === 'pending') ? PENDING_MS : ASK_MS;
+    if (last === undefined || last.of !== of || now - last.at >= everyMs) {
+      last = { of, at: now };
+      try {
+        [sets, error] = [(await target.call('Volume.Snapshots', { ID: id })).Sets, undefined];
+      } catch (failure) {
+        if (!(failure instanceof Failure)) throw failure;
+        error = failure.message;
+      }
+    }
+    return {
+      sets: sets.slice(0, MAX_SETS),
+      older: Math.max(0, sets.length - MAX_SETS),
+      ...(Snapshots && { schedule: Snapshots }),
+      ...(Restores && { restores: Restores }),
+      ...(error !== undefined && { error }),
+    };
+  };
+};
