@@ -32,7 +32,8 @@ const newsOf = (check: Check, view: GroupView): string =>
     ...(contradicts(check, view) ? [check.Cluster?.Quorum] : []),
     ...check.Instances.filter(
       ({ ID, Health }) =>
-        Health === 'unhealthy' && view.Instances.some((it) => it.ID === ID && it.Health === 'healthy'),
+        (Health === 'unhealthy' || (Health === 'unknown' && check.Answered?.includes(ID))) &&
+        view.Instances.some((it) => it.ID === ID && it.Health === 'healthy'),
     ).map(({ ID }) => ID),
   ].join(' ');
 

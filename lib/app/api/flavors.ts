@@ -133,6 +133,7 @@ export const healthyMembers = async (
         }),
     ...(cluster?.kind === 'lost' ? { Survivors: survivorViews(all, answers, record.volumes) } : {}),
     ...(cluster?.kind === 'lost' && cluster.reporters && { Reporters: cluster.reporters }),
+    ...(cluster?.kind === 'unreadable' && answers.answered.size > 0 && { Answered: [...answers.answered] }),
     ...(OtherGroups.length > 0 && { OtherGroups }),
   };
 };

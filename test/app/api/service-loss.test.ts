@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { clusterChecks } from '../../../lib/console/cluster-check.js';
+import { aTarget } from '../../console/server/a-target.js';
 import { type LocalPlane, startLocalPlane } from '../../support/local-plane.js';
 import { cattle, PET_ADDRESSES, pets } from '../../support/scenario/scenario-specs.js';
 
@@ -53,6 +55,27 @@ describe('a lost quorum', () => {
       expect([NoQuorum, Cause?.split(';')[0]]).toEqual([true, `${words} ${failed.join(', ')}`]);
       const command = `aws ec2 terminate-instances --instance-ids ${failed.join(' ')}`;
       expect(Problems[0]?.Steps.some(({ Command }) => Command === command)).toBe(isOffered);
+      await plane.api('Group.Freeze', { ID: 'kv', Reason: 'no successor would be launched' });
+      await plane.clock.advance(60_000);
+      expect(JSON.stringify(await listed())).not.toContain(command);
     },
   );
+});
+
+describe("the console's check of a cluster without a member list", () => {
+  it.each([
+    ['kill', 1],
+    ['cutOff', 0],
+  ] as const)('wakes the group only if the nodes answer: %s', async (fault, wakes) => {
+    await plane.api('Group.CommitGroup', { Spec: pets('kv', PET_ADDRESSES, { plugin: 'etcd' }) });
+    await plane.until('it converges', async () => (await listed())?.Name === 'converged');
+    const view = await plane.api('Group.DescribeGroup', { ID: 'kv' });
+    for (const { id } of plane.members('kv')) plane.machines[fault](id);
+    const check = await plane.api('Flavor.Healthy', { ID: 'kv' });
+    const target = aTarget({ 'Flavor.Healthy': () => check, 'Group.DescribeGroup': () => view });
+    const options = { now: () => 0, isStanding: () => false, askClusterMs: 1, onAnswer: () => {} };
+    clusterChecks(target, 'kv', options)(view, 0);
+    await new Promise(setImmediate);
+    expect(target.calls.filter(([method]) => method === 'Group.DescribeGroup')).toHaveLength(wakes);
+  });
 });

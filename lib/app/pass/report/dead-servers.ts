@@ -1,3 +1,4 @@
+import { freezeInForce } from '../../../core/group/freeze.js';
 import { isPresent, wasHealthy } from '../../../core/member/instance.js';
 import { differsFromDeclared } from '../../../core/member/outdated.js';
 import { gaveNoAnswer } from '../../../core/member/unreached.js';
@@ -20,13 +21,14 @@ export const withFailedMembers = (state: PassState, cause: Cause): Cause => {
   };
 };
 
-/** A rollout decides which revision a successor gets, so its outage has other steps. */
+/** A freeze launches no successor. A rollout decides which revision a successor gets, so its outage has other steps. */
 const canResume = (state: PassState, dead: readonly string[]): boolean => {
   const { runtime, group, revision, records, volumes } = state;
   const { plugin, properties } = revision.spec.flavor;
   const folder = runtime.flavors.find(plugin)?.dataFolder?.(properties);
   if (folder === undefined || volumeNameOf(revision, folder) === undefined || mayRunUnseen(state))
     return false;
+  if (freezeInForce(group, runtime.clock.now()) !== undefined) return false;
   if (isRolling(group.rollout) || isHeld(group.rollout) || state.identity?.conflict) return false;
   const places = returningPlaces(group, revision, volumes);
   return records

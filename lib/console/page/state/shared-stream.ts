@@ -77,11 +77,13 @@ export const joinStream = (group: string | undefined, hear: (data?: string) => v
   };
   const takeTurns = async () => {
     for (let steal = true; !left.signal.aborted; steal = false) {
-      const stolen = new AbortController();
-      const turn = () => read(AbortSignal.any([left.signal, stolen.signal]), relay);
+      const turn = new AbortController();
+      const end = () => turn.abort();
+      left.signal.addEventListener('abort', end, { signal: turn.signal });
+      // The request is rejected when another tab steals the lock.
       await navigator.locks
-        .request(STREAM, steal ? { steal } : { signal: left.signal }, turn)
-        .catch(() => stolen.abort());
+        .request(STREAM, steal ? { steal } : { signal: left.signal }, () => read(turn.signal, relay))
+        .catch(end);
     }
   };
   if (group === undefined) void takeTurns();
