@@ -1,5 +1,6 @@
 import { CreateTagsCommand, CreateVolumeCommand, DeleteSnapshotCommand } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
+import { groupId } from '../../lib/core/base/ids.js';
 import { completed } from '../support/completed.js';
 import { destroy } from '../support/scenario/scenario-destroys.js';
 import {
@@ -168,6 +169,22 @@ describe('a restore', () => {
       ]);
     },
   );
+
+  petStory('ends if the rollback of an upgrade has left it open', async (pets) => {
+    const snapshot = await withBadData(pets);
+    await pets.world.api('Group.Freeze', { ID, Reason: 'upgrade' });
+    await restore(pets, snapshot);
+    await pets.minutes(15);
+    const { status, fence } = await pets.world.record(ID);
+    await pets.world.plane.store.update(
+      groupId(ID),
+      { status: { ...status, snapshots: undefined } },
+      { fence },
+    );
+    await pets.world.api('Group.Thaw', { ID });
+    await pets.minutes(4);
+    expect([pets.served(), (await pets.told('volume.not-restored')).length]).toEqual([['bad'], 1]);
+  });
 
   petStory(
     'launches no pet while its tag is denied, times out with 4, and can still be undone',

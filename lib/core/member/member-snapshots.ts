@@ -27,6 +27,8 @@ export interface MemberSnapshots {
   readonly readyAt?: Instant;
   /** Why the last set has failed. A completed set clears it. */
   readonly failure?: string;
+  /** With `failure`: EC2 has throttled the call, or has not answered it. */
+  readonly isTransient?: true;
   /** The newest request of a user that was served, and why EC2 refused it. */
   readonly manual?: { readonly at: Instant; readonly failure?: string };
   /** When the set before its termination was tried. */

@@ -97,7 +97,7 @@ export const nextSet = (
   if (request !== undefined) return { reason: 'manual', at: afterGap, request };
   if (policy === undefined || since === undefined || pending.length > 0) return undefined;
   const earliest = Math.max(afterGap, failure === undefined ? 0 : triedAt + RETRY_MS);
-  if (isAwaited) return { reason: 'replacement', at: earliest };
+  if (isAwaited) return { reason: 'replacement', at: snapshots.isTransient ? afterGap : earliest };
   // The interval counts from a whole minute, as sweeps do. Otherwise each set would start a minute later than the last.
   const due =
     scheduledAt === undefined ? 0 : scheduledAt - (scheduledAt % MINUTE_MS) + policy.everySeconds * 1000;
@@ -120,7 +120,7 @@ export const afterListing = (
     after = {
       ...after,
       pending: pending?.length ? pending : undefined,
-      ...(state === 'error' ? { failure } : withCompleted(after, set, now)),
+      ...(state === 'error' ? { failure, isTransient: undefined } : withCompleted(after, set, now)),
     };
   }
   return after;

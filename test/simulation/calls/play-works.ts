@@ -146,7 +146,7 @@ const problemsOf = async (world: World): Promise<readonly string[]> => {
   ];
 };
 
-/** Only uploads and failed commands are repeated. Everything else has to recover by itself. */
+/** Only uploads, failed commands and work that gives up are repeated. Everything else has to recover by itself. */
 const unconverged = async (
   world: World,
   tasks: readonly Task[],
@@ -154,7 +154,10 @@ const unconverged = async (
 ): Promise<readonly string[]> => {
   await world.advance(60);
   for (const { id, work, members } of tasks)
-    if (id.startsWith('upload') || (refused.has(id) && !(await work.isDone(id, world, members))))
+    if (
+      id.startsWith('upload') ||
+      ((refused.has(id) || work.givesUp) && !(await work.isDone(id, world, members)))
+    )
       await work.begin(id, world, members);
   for (const end = world.now() + CONVERGES_WITHIN * 1000; ; await world.advance(60)) {
     const left = [...(await problemsOf(world))];

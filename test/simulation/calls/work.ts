@@ -15,6 +15,8 @@ export interface Work {
   readonly isDone: (id: string, world: World, members: readonly string[]) => boolean | Promise<boolean>;
   /** How many of the first members may be terminated. No other instance may. */
   readonly terminates?: number;
+  /** It ends if a call keeps failing, so the user begins it again. */
+  readonly givesUp?: true;
   /** A warm member whose start EC2 refuses is replaced by a launch. That is allowed until it has left the pool. */
   readonly startsWarm?: true;
   /** Members are terminated one at a time, and out of service. With `drained`, a drain has reached a node for each. */

@@ -302,12 +302,12 @@ export const FEATURE_WORKS: Readonly<Record<string, Work>> = {
     needs: /CreateSnapshots/,
     prepare: async (world) => {
       await world.commit(withSnapshots('expiry'));
-      await world.advance(3 * 60);
+      await world.advance(13 * 60);
     },
     begin: () => {},
-    // The first set expires after the second has completed, which no work waits for.
+    // The first set expires after the third has completed, which no work waits for.
     isDone: (id, world) =>
-      snapshotsOf(id, world).some(({ at, state }) => at > START + 5 * 60_000 && state === 'completed'),
+      snapshotsOf(id, world).some(({ at, state }) => at > START + 15 * 60_000 && state === 'completed'),
   },
   snapshot: {
     needs: anyOf(ROLLING, 'Snapshots'),
@@ -318,6 +318,7 @@ export const FEATURE_WORKS: Readonly<Record<string, Work>> = {
   },
   restore: {
     needs: anyOf(REPLACING, 'Volume|CreateTags'),
+    givesUp: true,
     before: (id) => withDisk(id, 10, ['a']),
     begin: (ID, world) => {
       const { id } = world.cloud.ec2.volumes().find(({ tags }) => tags['infrakit.group'] === ID) ?? {

@@ -17,11 +17,16 @@ const LONGEST_WAIT_MS = 2 * OLDEST_READ_MS;
 
 /** Takes each open restore one step further, and tags the volumes of those that are closed. */
 export const restorePets = async (state: PassState): Promise<void> => {
+  await endIgnored(state);
   const { group, runtime } = state;
   const { restores = [] } = group;
   if (freezeInForce(group, runtime.clock.now())) {
     if (restores.some(({ since }) => since !== undefined))
-      await saveGroup(state, { restores: restores.map(({ slot, parts }) => ({ slot, parts })) }, true);
+      await saveGroup(
+        state,
+        { restores: restores.map(({ slot, at, parts }) => ({ slot, at, parts })) },
+        true,
+      );
   } else if (group.watch === 'watched')
     for (const restore of restores) if (hasTimeFor(state, CALL_MS)) await advance(state, restore);
   await rankVolumes(state);
@@ -32,6 +37,22 @@ const saveRestore = (state: PassState, { slot }: PetRestore, next: PetRestore | 
   return saveGroup(state, { ...more, restores: restores.length > 0 ? restores : undefined }, true);
 };
 
+const giveUp = async (state: PassState, restore: PetRestore, why: string): Promise<void> => {
+  const { slot, at, parts } = restore;
+  await saveRestore(state, restore, undefined);
+  const sources = parts.map(({ from }) => from).join(', ');
+  const text = `the restore of ${slot} from ${sources} has ended, and its volumes stay as they were: ${why}`;
+  await publishEvent(state, 'volume.not-restored', text, { what: `restore-${slot}-${at}` });
+};
+
+/** The rollback of an upgrade leaves a restore to a reconciler that ignores it. It must not surprise the pet at the next upgrade. */
+const endIgnored = async (state: PassState): Promise<void> => {
+  if (state.group.status.snapshots !== undefined) return;
+  for (const restore of state.group.restores ?? [])
+    if (state.runtime.clock.now() - restore.at > LONGEST_WAIT_MS)
+      await giveUp(state, restore, 'the control plane could not restore when it was due');
+};
+
 const advance = async (state: PassState, restore: PetRestore): Promise<void> => {
   const { slot, parts, isReady } = restore;
   const now = state.runtime.clock.now();
@@ -40,13 +61,7 @@ const advance = async (state: PassState, restore: PetRestore): Promise<void> => 
   const missing = found.flatMap((it) => ('why' in it ? it : []));
   const isOverdue = now - (restore.since ?? now) > LONGEST_WAIT_MS;
   const failed = missing.find(({ isFinal }) => isFinal || isOverdue);
-  if (failed !== undefined) {
-    await saveRestore(state, restore, undefined);
-    const sources = parts.map(({ from }) => from).join(', ');
-    const why = `the restore of ${slot} from ${sources} has ended, and its volumes stay as they were: ${failed.why}`;
-    await publishEvent(state, 'volume.not-restored', why, { what: `restore-${slot}-${now}` });
-    return;
-  }
+  if (failed !== undefined) return giveUp(state, restore, failed.why);
   if (missing.length > 0) {
     if (restore.since === undefined) await saveRestore(state, restore, { ...restore, since: now });
     state.retryAt = now + Math.max(LOOK_MS, (now - (restore.since ?? now)) / 4);
@@ -61,7 +76,7 @@ const advance = async (state: PassState, restore: PetRestore): Promise<void> => 
       found.flatMap((it) => ('volume' in it ? it : [])),
     );
   if (!isReady || restore.since !== undefined)
-    await saveRestore(state, restore, { slot, parts, isReady: true });
+    await saveRestore(state, restore, { slot, at: restore.at, parts, isReady: true });
 };
 
 interface ReadyPart {

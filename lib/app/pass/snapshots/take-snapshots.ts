@@ -79,7 +79,12 @@ const takeSet = async (
     return true;
   }
   const failure = answer.reason;
-  await saveSnapshots(state, id, request ? { manual: { at: request.at, failure } } : { failure });
+  const isTransient = answer.kind === 'later' || undefined;
+  await saveSnapshots(
+    state,
+    id,
+    request ? { manual: { at: request.at, failure } } : { failure, isTransient },
+  );
   if (request !== undefined || known === undefined)
     await publishEvent(state, 'snapshot.failed', `${reason} set of ${logicalId}: ${failure}`, {
       instance: id,

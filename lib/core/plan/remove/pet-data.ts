@@ -15,15 +15,16 @@ export const keptForRestore = ({ group }: Situation, { member }: Classified): Bl
 
 /** AWS does not promise that a pending snapshot survives its volume, so a set has to complete before a disk is deleted. */
 export const keptForSnapshot = ({ spec, now }: Situation, { member }: Classified): Blocker | undefined => {
-  const { since, losesData, readyAt = 0, failure, pending = [] } = member.snapshots ?? {};
+  const { since, losesData, readyAt = 0, failure, isTransient, pending = [] } = member.snapshots ?? {};
   if (spec.snapshots === undefined || since === undefined || !losesData) return undefined;
   if (!now.reached(readyAt + SET_READY_MS)) return undefined;
   const ids = pending.flatMap((set) => set.ids).join(', ');
   const why = `its termination deletes a disk, so a snapshot has to complete first${ids && ` (${ids} is pending)`}`;
-  return failure === undefined
-    ? deferred('snapshot', why)
-    : deferred('snapshot', `${why}; the last one failed: ${failure}`, {
-        problem: 'action refused',
-        cause: { kind: 'snapshot-failing', instances: member.id },
-      });
+  if (failure === undefined) return deferred('snapshot', why);
+  const cause = { kind: 'snapshot-failing', instances: member.id } as const;
+  return deferred(
+    'snapshot',
+    `${why}; the last one failed: ${failure}`,
+    isTransient ? {} : { problem: 'action refused', cause },
+  );
 };

@@ -78,7 +78,7 @@ const planned = (
 const CASES: Readonly<Record<Guard, Case>> = {
   restore: {
     members: [advised({ logicalId: logicalId('a') }), ...OTHERS],
-    group: { restores: [{ slot: logicalId('a'), parts: [] }] },
+    group: { restores: [{ slot: logicalId('a'), at, parts: [] }] },
   },
   snapshot: {
     snapshots: { everySeconds: 3_600, keep: 1 },
