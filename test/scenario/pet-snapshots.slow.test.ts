@@ -283,6 +283,20 @@ describe('a deployment that waits for a snapshot', () => {
   );
 });
 
+describe("the cleanup of a stack's update", () => {
+  petStory(
+    'keeps pets whose destroy would delete a mapped disk',
+    async (pets) => {
+      const run = { BlockDeviceMappings: [{ DeviceName: '/dev/sdf', Ebs: { VolumeSize: 500 } }] };
+      const send = stackResource(pets.world, 'Prod/Db', petDocument({ run }), { Wait: 'true' });
+      await send('Create');
+      const { Reason } = await send('Delete', { status: 'UPDATE_COMPLETE_CLEANUP_IN_PROGRESS' });
+      expect([Reason, pets.running().length]).toEqual([expect.stringContaining('data outside Volumes'), 1]);
+    },
+    { allows: () => true },
+  );
+});
+
 describe('a control plane that only observes', () => {
   petStory('lists snapshots, and takes, deletes and restores none', async (pets) => {
     await pets.start({ properties: every10m(1) });
