@@ -6,6 +6,7 @@ import { isPresent } from '../../../core/member/instance.js';
 import { filesEntry, type Loss, petEntry, volumeEntry, volumeHolding } from '../../../core/spec/abandon.js';
 import type { Revision } from '../../../core/spec/group-spec.js';
 import { firstOf } from '../../../core/text/first-of.js';
+import { rankOf } from '../../../core/volumes/pet-restore.js';
 import type { DeclaredVolume } from '../../../core/volumes/volume.js';
 import { placeOfVolume } from '../../views/volume-views.js';
 import type { CommitEffects } from '../commit-effects.js';
@@ -30,6 +31,8 @@ interface PetVolume {
   readonly id: VolumeId;
   readonly slot: string;
   readonly name: string;
+  /** A later restore has a higher rank. Absent for a volume that is only on record. */
+  readonly rank?: number;
 }
 
 interface Edit {
@@ -45,7 +48,7 @@ export const volumeLosses = (
 ): readonly VolumeLoss[] => {
   // The pets of an unwatched group keep running, and lose their data when they are next replaced.
   if (record?.watch === 'destroyed') return [];
-  const tagged = (volumes?.kept ?? []).map((it) => ({ ...placeOfVolume(it), id: it.id }));
+  const tagged = (volumes?.kept ?? []).map((it) => ({ ...placeOfVolume(it), id: it.id, rank: rankOf(it) }));
   // The read by tags may lag, or omit a volume that has lost a tag.
   const edit = { from, to, known: [...tagged, ...(record?.volumes ?? [])] };
   // These pets never got the edit that this commit takes back.
@@ -116,17 +119,28 @@ const unmounted = (
   return [{ entries, line, onlyCopies: idsOf(held) }];
 };
 
-/** A logical ID with a volume leaves, and one without arrives. A plain shrink leaves no pet without its data. */
+/**
+ * A logical ID with a volume leaves, and another arrives. That needs no entry if the new one has a volume of its own, unless the leaving
+ * one was restored later. A plain shrink leaves no pet without its data.
+ */
 const exchanged = (old: DeclaredVolume, { from, to, known }: Edit): readonly VolumeLoss[] => {
   const [were, pets] = [petsOf(from), petsOf(to)];
   const isRefilled = hasPeers(to) && from.quorum !== undefined && pets.some((slot) => were.includes(slot));
-  const filled = slotsOf(volumesOf(known, pets, volumeAt(to, old)?.name));
-  const added = pets.filter((slot) => !were.includes(slot) && !filled.includes(slot));
+  const added = pets.filter((slot) => !were.includes(slot));
   const removed = were.filter((slot) => !pets.includes(slot));
   const held = volumesOf(known, removed, old.name);
   if (isRefilled || added.length === 0 || held.length === 0) return [];
-  const line = `${old.mount} will not have its data on ${firstOf(added, MAX_LISTED)}: the data stays on the volume "${old.name}" of ${firstOf(slotsOf(held), MAX_LISTED)}`;
-  return [{ entries: slotsOf(held).map(petEntry), line, onlyCopies: idsOf(held) }];
+  const restored = Math.max(0, ...held.map(({ rank = 0 }) => rank));
+  const own = volumesOf(known, added, volumeAt(to, old)?.name).filter(({ rank = 0 }) => rank >= restored);
+  const lacking = added.filter((slot) => !own.some((it) => it.slot === slot));
+  const stays = `the data stays on the volume "${old.name}" of ${firstOf(slotsOf(held), MAX_LISTED)}`;
+  const onlyCopies = idsOf(held);
+  if (lacking.length === 0) {
+    const line = `${old.mount} gets other data on ${firstOf(added, MAX_LISTED)}, and ${stays}`;
+    return [{ entries: [], line, onlyCopies }];
+  }
+  const line = `${old.mount} will not have its data on ${firstOf(lacking, MAX_LISTED)}: ${stays}`;
+  return [{ entries: slotsOf(held).map(petEntry), line, onlyCopies }];
 };
 
 /** A new mount hides the files that a remaining volume has below it. */
