@@ -19,8 +19,10 @@ const LOOSE = `{ID: web, Properties: {Allocation: {Size: 2}, Instance: {Plugin: 
   {RunInstancesInput: {ImageId: ami-0abc, KeyName: 'a b'}, Tags: &t {url: http://x/y#z}}},
   Flavor: {Plugin: vanilla, Properties: {Init: ['#!/bin/sh', echo hello], Tags: *t}}}}`;
 
-/** The quickstart as it was released, before it retried the installation. */
-const QUICKSTART = textOf('aws-quickstart.yaml').replace(/until (dnf install -y nginx); .*/, '$1');
+/** The quickstart as it was released, before it retried the installation and stopped at an error. */
+const QUICKSTART = textOf('aws-quickstart.yaml')
+  .replace(/ +- set -e\n/, '')
+  .replace(/until (dnf install -y nginx); .*/, '$1');
 
 /** The web tier as it was released, with Amazon Linux's root device and without retries. */
 const CATTLE = textOf('cattle.yaml')
