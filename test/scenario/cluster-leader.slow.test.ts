@@ -317,7 +317,7 @@ describe('a cluster with a leader', () => {
 
   story('replaces no instance for Quorum or Keep, and refuses what would skip a handover', async (world) => {
     const { ids } = await committed(world);
-    await committed(world, { flavor: { Quorum: 'majority' } });
+    await committed(world, { flavor: { Quorum: 'majority' }, properties: { Abandon: ['quorum leader'] } });
     expect((await committed(world, { flavor: { Keep: 1 } })).ids).toEqual(ids);
     const refusals: readonly [LeaderGroup, string][] = [
       [{ flavor: { Keep: 3 } }, 'must be at most 2 in a group of 3, not 3'],
