@@ -78,7 +78,7 @@ const TESTS: Readonly<Record<string, readonly (readonly [file: string, title: st
   ],
   'a principal that may read parameters': [
     [
-      'test/scenario/cluster-secrets.slow.test.ts',
+      'test/flavors/cluster-secrets.slow.test.ts',
       'keeps every secret of every flavor from unrelated roles, also after a rotation',
     ],
     [SECRETS_KEY, 'decrypts for a node what its role may read, and nothing else'],
