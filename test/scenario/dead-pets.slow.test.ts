@@ -53,7 +53,10 @@ const startGroup = async (world: World, { plugin, flavor = CHECK, timeout = '2m'
         ...(!shape.isCattle && { Volumes: { data: { Mount: '/data', Ebs: { VolumeSize: 20 } } } }),
         ...(shape.isBalanced && { TargetGroupARNs: [arn] }),
       },
-      properties: { Repair: { UnhealthyTimeout: timeout } },
+      properties: {
+        Repair: { UnhealthyTimeout: timeout },
+        ...(!addresses.includes(PET_ADDRESSES[0]) && { Abandon: [`pet ${PET_ADDRESSES[0]}`] }),
+      },
     };
     return world.commit(shape.isCattle ? cattle(ID, 1, more) : pets(ID, addresses, more), { Confirm: true });
   };
