@@ -5,6 +5,13 @@ import { allScripts } from './scripts.js';
 const DATA =
   /\$\{?(?:DataDir|Data|data|Folder|OnVolume|Kept|Home|Root|EtcdData|Pki)\b|\/var\/lib\/|\/etc\/kubernetes/;
 
+/**
+ * The only exception, with its conditions: half a copy that InnoDB cannot open, while another Galera member answers. To move it aside
+ * would fill the volume with each interrupted transfer.
+ */
+const HALF_COPY =
+  /elif is_half_copied && others_answer && ! open_innodb >\/dev\/null; then\s+say 'deletes half a copy'\s+find "\$Data" -mindepth 1 -delete/;
+
 /** Commands that delete a folder of data with everything in it. */
 const deletionsIn = (script: string): readonly string[] =>
   [...script.replace(/^ *#.*/gm, '').matchAll(/\brm +(?:-\w+ +)*-\w*[rR][^;&|\n]*|\bfind [^;&|\n]*-delete/g)]
@@ -13,7 +20,9 @@ const deletionsIn = (script: string): readonly string[] =>
 
 describe("a node's script", () => {
   it("never deletes a cluster's data folder: it moves the folder aside", () => {
-    const found = allScripts().flatMap(({ title, text }) => deletionsIn(text).map((it) => `${title}: ${it}`));
+    const found = allScripts().flatMap(({ title, text }) =>
+      deletionsIn(text.replace(HALF_COPY, '')).map((it) => `${title}: ${it}`),
+    );
     expect(found).toEqual([]);
   });
 

@@ -127,12 +127,26 @@ describe('planGroup with members that return with their data', () => {
   it('launches only returning members while the quorum is lost', () => {
     const records = FIVE.map((slot) => terminated(idAt(slot), MINUTE, at(slot)));
     const cluster = { kind: 'lost', reason: 'no leader' } as const;
-    const volumes = FIVE.map((slot) => (slot === first ? behind(slot, { blank: true }) : record(slot)));
+    const empty = { blank: true, neverAttached: true } as const;
+    const volumes = FIVE.map((slot) => (slot === first ? behind(slot, empty) : record(slot)));
     const result = planned({ records, cluster, volumes });
     expect(slots(result)).toEqual(FIVE.slice(1));
     const { quorum: _, ...independent } = revision;
     expect(slots(planned({ records, volumes }, independent))).toEqual([first]);
     expect(slots(planned({ records, cluster, volumes: volumes.slice(0, 1) }))).toEqual([]);
+  });
+
+  it('also launches a member that may have voted, but only in a group that has never converged', () => {
+    const volumes = FIVE.map((slot) => (slot === first ? behind(slot, { blank: true }) : record(slot)));
+    const members = FIVE.map((slot) => terminated(idAt(slot), MINUTE, at(slot)));
+    const cluster = { kind: 'lost', reason: 'no leader' } as const;
+    const observed = { members, foreign: [], volumes: FIVE.map(shown), cluster };
+    const young = groupOf({ volumes });
+    const steady = { number: revision.number, specHash: revision.specHash, configHash: young.configHash };
+    expect(slots(planGroup(young, revision, observed, NOON))).toEqual([...FIVE.slice(1), first]);
+    expect(slots(planGroup({ ...young, steady }, revision, observed, NOON))).toEqual(FIVE.slice(1));
+    const inDoubt = { ...observed, identityDoubt: 'the parameter cannot be read' };
+    expect(slots(planGroup(young, revision, inDoubt, NOON))).toEqual(FIVE.slice(1));
   });
 
   it('launches no member onto its data while the parameter names another cluster', () => {
