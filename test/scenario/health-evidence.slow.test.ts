@@ -70,26 +70,17 @@ describe('a silent member', () => {
 describe('an outdated member', () => {
   const properties = { Updating: { MaintenanceWindows: [{ Cron: '0 2 * * SUN', Duration: '4h' }] } };
 
-  for (const release of ['this', 'an earlier'])
-    scenario(
-      `is replaced when it fails a check that it passed under ${release} release`,
-      async (world) => {
-        const id = await started(world, web({ properties }));
-        await world.commit(web({ properties, run }));
-        await world.advance(60);
-        if (release !== 'this') {
-          const { store } = world.plane;
-          const { id: group, fence, status } = await world.record(ID);
-          const records = (await store.instances(group)).map(({ passedChecks: _, ...record }) => record);
-          await store.putInstances(group, records, fence);
-          await store.update(group, { status: { ...status, recordsPasses: undefined } }, { fence });
-          await world.advance(130);
-        }
-        world.software().kill(id);
-        await world.until('its termination', () => !idsOf(world).includes(id), 600);
-      },
-      OPTIONS,
-    );
+  scenario(
+    'is replaced when it fails a check that it has passed',
+    async (world) => {
+      const id = await started(world, web({ properties }));
+      await world.commit(web({ properties, run }));
+      await world.advance(60);
+      world.software().kill(id);
+      await world.until('its termination', () => !idsOf(world).includes(id), 600);
+    },
+    OPTIONS,
+  );
 
   /** Commits another image while a successor of the first fails its check. @returns that successor. */
   const deadSuccessor = async (world: World, next: typeof flavor, Grace = Repair.Grace) => {

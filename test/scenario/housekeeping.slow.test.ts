@@ -114,7 +114,9 @@ describe('a moved construct', () => {
         const old = stackResource(world, 'Shop/Web', WEB);
         const moved = stackResource(world, 'Shop/TierWeb', WEB);
         if (origin !== 'a restore') world.plane.deploy(await releasedCode(origin));
-        expect(await old('Create')).toMatchObject(SUCCESS);
+        expect(await old('Create', origin === 'a restore' ? {} : { asRelease: origin })).toMatchObject(
+          SUCCESS,
+        );
         const members = await scale(world, 2);
         world.plane.deploy();
         if (origin === 'a restore') {
@@ -137,7 +139,9 @@ describe('a moved construct', () => {
       `owns a group of 0.6.0 alone after its next update, unless a stack had sent it: from ${by}`,
       async (world) => {
         world.plane.deploy(await releasedCode('0.6.0'));
-        await (by === 'a user' ? world.commit(WEB) : stackResource(world, 'Shop/Web', WEB)('Create'));
+        await (by === 'a user'
+          ? world.commit(WEB)
+          : stackResource(world, 'Shop/Web', WEB)('Create', { asRelease: '0.6.0' }));
         const members = await scale(world, 1);
         world.plane.deploy();
         const resource = stackResource(world, 'Other/Web', WEB);

@@ -1,5 +1,5 @@
 import { type GroupResource, task } from '../../../lambdas/group-resource.js';
-import type { Method, SpecDocument } from '../../../lib/app/api-types.js';
+import type { Method, Params, SpecDocument } from '../../../lib/app/api-types.js';
 import { errorOf } from '../../../lib/aws/lambda/group-api-caller.js';
 import type { ApiError, World } from '../world.js';
 
@@ -11,6 +11,8 @@ interface Sent {
   readonly status?: string;
   /** CloudFormation does not tell when the deployment began. */
   readonly isUndated?: boolean;
+  /** The commit is sent as this release's handler sent it, to store that release's data. */
+  readonly asRelease?: '0.4.0' | '0.6.0';
   /**
    * CloudFormation stops waiting for this request at this point, and ignores its response. The call returns there, and the handler is
    * suspended until `goOn`.
@@ -59,6 +61,12 @@ export const sendToHandler = async (
 
 /** The physical ID of a resource whose Create was cancelled. */
 export const inventedId = (stack: string, logicalId: string): string => `${stack}-${logicalId}-1K7Q2ZP0XW3MB`;
+
+const commitOf = (release: Sent['asRelease'], params: unknown): Params<'Group.CommitGroup'> => {
+  const { Stack, ...rest } = Object(params);
+  if (release === '0.4.0') return rest;
+  return { ...rest, Stack: release === '0.6.0' ? { Version: Stack.Version } : Stack };
+};
 
 let requests = 0;
 
@@ -116,8 +124,9 @@ export const stackResource = (
     };
     const surroundings: Surroundings = {
       call: async (method, params) => {
-        if (method === 'Group.CommitGroup') await pass('before its commit');
-        return world.api(method as Method, params as never);
+        if (method !== 'Group.CommitGroup') return world.api(method as Method, params as never);
+        await pass('before its commit');
+        return world.api(method, commitOf(sent.asRelease, params));
       },
       clock: { now: world.now, sleep: (ms) => pass('in its wait').then(() => world.advance(ms / 1000)) },
       isRollingBack: async () => stack.rollsBack ?? false,
