@@ -71,7 +71,7 @@ describe('holdfast flavor restore', () => {
         'Flavor.Restore': ({ ID }) => ({ ID, Instance: 'i-1', Reason: 'has begun', Resume: 'i-1/c' }),
       },
     });
-    expect(documentOf(ran)).toMatchObject({ waitsFor: [text] });
+    expect([ran.exitCode, documentOf(ran)]).toMatchObject([4, { waitsFor: [text] }]);
   });
 
   it('reports what the cluster is still waiting for at the timeout', async () => {

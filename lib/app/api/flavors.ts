@@ -20,7 +20,7 @@ import type { Runtime } from '../runtime.js';
 import { clusterReport, gaugesView } from '../views/cluster-report.js';
 import { allowRepairs } from './lifecycle.js';
 import { partnersOf } from './partners.js';
-import { clusterOf, clusterOperation, survivorOf } from './recover.js';
+import { clusterOf, clusterOperation, readRecovery, survivorOf } from './recover.js';
 import { knownGroup, requireIdRepeated } from './require-group.js';
 import { survivorViews, whyNoRecovery } from './survivors.js';
 
@@ -146,6 +146,7 @@ export const recover = async (
   const { ID, Instance } = params;
   requireIdRepeated(params, 'its cluster is recreated');
   const cluster = await clusterOf(runtime, ID);
+  if (params.Resume !== undefined) return readRecovery(cluster, Instance, params.Resume);
   requirePlannedGroup(BasedOn, cluster.group);
   // Any flavor can found a new cluster once all members are gone, even without `recover`.
   if (foundingPath(runtime, cluster.revision) === undefined) clusterOperation(cluster, 'recover');

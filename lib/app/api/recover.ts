@@ -6,10 +6,8 @@ import type { GroupRecord } from '../../core/group/group-record.js';
 import type { InstanceRecord } from '../../core/member/instance.js';
 import type { Revision } from '../../core/spec/group-spec.js';
 import { instancePluginOf } from '../../core/spec/instance-plugin.js';
-import { lastLine } from '../../core/text/last-line.js';
 import { staleLoss } from '../../core/volumes/stale-loss.js';
 import type { Flavor, NodeTask } from '../../ports/flavor.js';
-import type { NodeAnswer } from '../../ports/node-shell.js';
 import type { Result } from '../api-types.js';
 import { askFlavor, asMemberOf, flavorContext } from '../health/ask-flavor.js';
 import { viewWhenAllEnded } from '../health/ended-cluster.js';
@@ -17,12 +15,20 @@ import { memberDataIn, type NodeNotes } from '../health/node-notes.js';
 import { restoreSecondsIn } from '../health/restore-notes.js';
 import { runtimeFor } from '../instance-plugins/runtime-for.js';
 import { loadRevision } from '../load-revision.js';
+import { outcomeOf } from '../node-outcome.js';
 import { nodeFor } from '../pass/drain/run-task.js';
 import { publishEvents } from '../publish-events.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { wakeGroup } from '../wake-group.js';
 import { partnersOf } from './partners.js';
-import { refound, refoundEmpty } from './refound.js';
+import {
+  type Ran,
+  readResumed,
+  refound,
+  refoundEmpty,
+  refuseIfAnotherRuns,
+  stillRunning,
+} from './refound.js';
 import { watchedGroup } from './require-group.js';
 import { silentMembers, whyNoRecovery } from './survivors.js';
 
@@ -79,9 +85,11 @@ export const recoverNow = async (
   { ID, Instance }: { readonly ID: string; readonly Instance: string },
   invocation: Invocation,
 ): Promise<Result<'Flavor.Recover'>> => {
+  const since = given.clock.now();
   const cluster = await clusterOf(given, ID);
   const { runtime, revision, flavor, records } = cluster;
   const survivor = asMemberOf(revision)(survivorOf(cluster, Instance));
+  await refuseIfAnotherRuns(runtime, cluster.group, survivor.id);
   const check = await checkQuorum(cluster);
   const { view, answered } = check;
   refuseIfRestoring(ID, check.notes);
@@ -112,38 +120,46 @@ export const recoverNow = async (
       ...(['voter', 'learner'].includes(data.get(record.id)?.role ?? 'none') && { hasData: true as const }),
     })),
   );
-  const { done, warnings } = await refound(
-    cluster,
-    'the recovery',
-    () =>
-      run(cluster, task, survivor.id, invocation, async () => {
-        await requireLostQuorum(cluster, survivor.id, await checkQuorum(cluster));
-      }),
-    survivor.id,
-  );
-  const what = `a new cluster of "${Instance}" alone${done ? '' : ', which has not finished'}, since ${loss}`;
   const silent = silentMembers(records, answered).map(
     (id) => `${id} runs but cannot be reached, and may have newer data`,
   );
   const { volumes = [] } = cluster.group;
   const stale = data.get(survivor.id)?.role === 'stale' ? [staleLoss(volumes, survivor.logicalId)] : [];
-  const Reason = [
-    what,
-    ...stale,
-    ...(done ? [] : [MAY_EXPIRE, `check the result with "holdfast flavor healthy ${ID}"`]),
-    ...silent,
-    ...(revision.volumes ? [SET_ASIDE] : []),
-    ...warnings,
-  ].join('; ');
-  await publishAndWake(cluster, 'cluster.recovered', Reason, survivor.id);
-  return { ID, Instance, Reason };
+  const notes = [...stale, ...silent, ...(revision.volumes ? [SET_ASIDE] : [])];
+  const does = [`${aloneText(Instance)}, since ${loss}`, ...notes].join('; ');
+  const { done, command, warnings } = await refound(
+    cluster,
+    { kind: 'recovery', instance: survivor.id, does, since },
+    () =>
+      run(cluster, task, survivor.id, invocation, async () => {
+        await requireLostQuorum(cluster, survivor.id, await checkQuorum(cluster));
+      }),
+  );
+  await wake(cluster);
+  if (done) return { ID, Instance, Reason: [does, ...warnings].join('; ') };
+  const unfinished = `${aloneText(Instance)}, which has not finished, since ${loss}`;
+  return { ID, Instance, Reason: [unfinished, MAY_EXPIRE, ...notes].join('; '), Resume: command };
+};
+
+const aloneText = (instance: string): string => `a new cluster of "${instance}" alone`;
+
+/** Answers a call with `Resume`. */
+export const readRecovery = async (
+  cluster: Cluster,
+  instance: string,
+  Resume: string,
+): Promise<Result<'Flavor.Recover'>> => {
+  const { id } = survivorOf(cluster, instance);
+  const outcome = await readResumed(cluster, id, Resume);
+  const about = { ID: cluster.group.id, Instance: id };
+  if (outcome === undefined) return { ...about, Reason: `${aloneText(id)}, which has not finished`, Resume };
+  return outcome.failure === undefined
+    ? { ...about, Reason: [aloneText(id), ...outcome.warnings].join('; ') }
+    : { ...about, Reason: outcome.failure, Failed: true };
 };
 
 const SET_ASIDE = 'other members that set their data aside need room for a second copy on their volumes';
 const MAY_EXPIRE = 'if the command has not reached the node yet, it may expire and change nothing';
-
-export const stillRunning = (group: string, instance: InstanceId): RefusedError =>
-  new RefusedError(`a recovery or restore of group "${group}" is still running on ${instance}: wait for it`);
 
 const refuseIfRestoring = (group: string, notes: NodeNotes | undefined): void => {
   const [busy] = [...restoreSecondsIn(notes)].find(([, seconds]) => seconds > 0) ?? [];
@@ -232,13 +248,6 @@ export const rotateNow = async (
   return { ID };
 };
 
-export interface Ran {
-  readonly done: boolean;
-  /** The id of the command on the node. */
-  readonly command: string;
-  readonly warnings: readonly string[];
-}
-
 /**
  * Runs a task and waits for it to finish, as long as this invocation has time. A command that was lost or late is sent again.
  * @param requireStillWanted runs before each repetition, and throws a `RefusedError` to prevent it.
@@ -288,27 +297,20 @@ export const run = async (
   }
 };
 
-/** A finished command's failure or warnings. A script warns with a line `holdfast: warning: ...` on standard error. */
-export const outcomeOf = (
-  answer: Exclude<NodeAnswer, { kind: 'running' }>,
-  node: InstanceId,
-): { readonly failure?: string; readonly warnings: readonly string[] } => {
-  if (answer.kind === 'failed') return { failure: `it failed on ${node}: ${answer.reason}`, warnings: [] };
-  const { exitCode, stderr } = answer.output;
-  if (exitCode !== 0)
-    return { failure: `it failed on ${node}: exit code ${exitCode}, ${lastLine(stderr)}`, warnings: [] };
-  return { warnings: [...stderr.matchAll(/^holdfast: warning: (.{1,500})/gm)].map(([, text = '']) => text) };
-};
-
 export const publishAndWake = async (
-  { runtime, group }: Cluster,
+  cluster: Cluster,
   name: EventName,
   reason: string,
   instance?: InstanceId,
 ): Promise<void> => {
+  const { runtime, group } = cluster;
   const about = instance === undefined ? {} : { instance };
   const event = groupEvent(runtime.clock.now(), name, group.id, reason, about);
   await publishEvents(runtime, [event]);
+  await wake(cluster);
+};
+
+export const wake = async ({ runtime, group }: Cluster): Promise<void> => {
   await runtime.store.wake(group.id);
   await wakeGroup(runtime, group.id);
 };

@@ -1,6 +1,11 @@
-import type { GroupId, InstanceId } from '../../core/base/ids.js';
-import type { Refounding } from '../../core/cluster/identity.js';
+import { RefusedError, UnansweredError } from '../../core/base/errors.js';
+import type { GroupId, InstanceId, Instant } from '../../core/base/ids.js';
+import type { OpenRefounding, Refounding } from '../../core/cluster/identity.js';
+import type { GroupRecord } from '../../core/group/group-record.js';
+import { clipped } from '../../core/text/issue-path.js';
+import { followRefounding, outcomeOfOpen, publishOutcome } from '../follow-refounding.js';
 import { foundingPath } from '../health/ended-cluster.js';
+import { type NodeOutcome, outcomeOf } from '../node-outcome.js';
 import { unlessCallFails } from '../pass/unless-call-fails.js';
 import type { Runtime } from '../runtime.js';
 import { command } from './command.js';
@@ -8,33 +13,114 @@ import { allowRepairs } from './lifecycle.js';
 import { partnersOf, type Subject } from './partners.js';
 import { knownGroup } from './require-group.js';
 
+/** The state of a node's command at the end of a call. */
+export interface Ran {
+  readonly done: boolean;
+  /** The id of the command on the node. */
+  readonly command: string;
+  readonly warnings: readonly string[];
+}
+
+interface Refound extends Pick<OpenRefounding, 'kind' | 'instance' | 'does'> {
+  /** When the caller began to check the cluster. */
+  readonly since: Instant;
+}
+
+const LONGEST_STORED_REASON = 400;
+
 /**
- * Runs a recovery or restore. It is first stored for every group of the cluster, so that their passes accept the new ID even if the node
- * outlasts this function. After a failure in that step nothing has been sent, and a retry stores all again.
+ * Runs a recovery or restore, and publishes its outcome if the node finishes within the call. It is first stored for every group of the
+ * cluster, so that no other member begins one, and their passes accept the new ID even if the node outlasts this function. After a
+ * failure in that step nothing has been sent, and a retry stores all again.
  */
-export const refound = async <Outcome extends { readonly done: boolean }>(
+export const refound = async (
   subject: Subject,
-  name: 'the recovery' | 'the restore',
-  work: () => Promise<Outcome>,
-  survivor?: InstanceId,
-): Promise<Outcome> => {
+  { since, ...asked }: Refound,
+  work: () => Promise<Ran>,
+): Promise<Ran> => {
   const { runtime, group, revision } = subject;
+  const { kind, instance, does } = asked;
+  const open = { ...asked, group: group.id };
   const path = foundingPath(runtime, revision);
-  if (path === undefined) return work();
-  const begun = { at: runtime.clock.now(), ...(survivor && { survivor }) };
-  const partners = await partnersOf(subject);
+  const begun = { at: runtime.clock.now(), ...(kind === 'recovery' && { survivor: instance }) };
+  const partners = path === undefined ? [] : await partnersOf(subject);
   const groups = [group, ...partners];
-  const rival =
-    groups.some(({ status }) => status.identity?.conflict) && (await runtime.clusters.claim(path)).id;
-  for (const { id } of groups) await save(runtime, id, { ...begun, ...(rival && { except: rival }) });
-  // All their members fail at once. A retry could not add this later, because the quorum is back by then.
-  for (const { id, watch } of partners) if (watch === 'watched') await allowRepairs(runtime, id, name);
-  const outcome = await work();
-  const after = outcome.done ? await unlessCallFails({ runtime }, runtime.clusters.claim(path)) : undefined;
-  if (after?.id !== undefined)
-    for (const { id } of groups)
-      await unlessCallFails({ runtime }, save(runtime, id, { ...begun, id: after.id }));
-  return outcome;
+  // Two callers in different groups meet at the first ID.
+  const ids = groups.map(({ id }) => id).sort();
+  const hasConflict = groups.some(({ status }) => status.identity?.conflict);
+  const rival = path !== undefined && hasConflict && (await runtime.clusters.claim(path)).id;
+  const permitted = { ...begun, ...(rival && { except: rival }) };
+  const stored = { ...open, does: clipped(does, LONGEST_STORED_REASON) };
+  const update = async (refounding: Refounding) => {
+    for (const id of ids)
+      await unlessCallFails({ runtime }, updateOwn(runtime, id, { at: begun.at, instance }, refounding));
+  };
+  let ran: Ran;
+  try {
+    for (const id of ids)
+      await save(runtime, id, { ...permitted, open: stored }, (it) =>
+        refuseIfAnotherRuns(runtime, it, instance, since),
+      );
+    // All their members fail at once. A retry could not add this later, because the quorum is back by then.
+    for (const { id, watch } of partners)
+      if (watch === 'watched') await allowRepairs(runtime, id, `the ${kind}`);
+    ran = await work();
+  } catch (error) {
+    await update(permitted);
+    if (error instanceof UnansweredError)
+      await unlessCallFails(
+        { runtime },
+        publishOutcome(runtime, open, { failure: error.message, warnings: [] }),
+      );
+    throw error;
+  }
+  if (!ran.done) {
+    await update({ ...permitted, open: { ...stored, command: ran.command } });
+    return ran;
+  }
+  const after = path && (await unlessCallFails({ runtime }, runtime.clusters.claim(path)));
+  await update(after && after.id !== undefined ? { ...begun, id: after.id } : permitted);
+  await publishOutcome(runtime, open, { warnings: ran.warnings });
+  return ran;
+};
+
+export const stillRunning = (group: string, instance: InstanceId): RefusedError =>
+  new RefusedError(
+    `a recovery or restore of group "${group}" is still running on ${instance}: wait for it, or stop that instance if it is dead`,
+  );
+
+/**
+ * Two members would each found a cluster. On one member, the second command waits for the first.
+ * @param since a command that began later has outdated the caller's check of the cluster.
+ */
+export const refuseIfAnotherRuns = async (
+  runtime: Runtime,
+  { id, refounding }: GroupRecord,
+  instance: InstanceId,
+  since = Number.POSITIVE_INFINITY,
+): Promise<void> => {
+  if (refounding === undefined) return;
+  const { at, open, survivor = open?.instance } = refounding;
+  if (survivor === instance) return;
+  if (open !== undefined && (await outcomeOfOpen(runtime, at, open)) === undefined)
+    throw stillRunning(open.group, open.instance);
+  if (survivor !== undefined && at > since)
+    throw new RefusedError(
+      `a recovery or restore of group "${id}" has just run on ${survivor}: check "holdfast flavor healthy ${id}"`,
+    );
+};
+
+/** Reads the progress of a command that outlasted its first call. It starts nothing. @returns `undefined` while it runs. */
+export const readResumed = async (
+  { runtime, group }: Subject,
+  instance: InstanceId,
+  resume: string,
+): Promise<NodeOutcome | undefined> => {
+  const answer = await runtime.shell.read(resume, instance);
+  if (answer.kind === 'running') return undefined;
+  // A script that reads the events next must find this one.
+  await unlessCallFails({ runtime }, followRefounding(runtime, group));
+  return outcomeOf(answer, instance);
 };
 
 /** Lets the waiting members found an empty cluster. */
@@ -46,8 +132,31 @@ export const refoundEmpty = async (subject: Subject): Promise<void> => {
   await runtime.clusters.unfound(path);
 };
 
-const save = (runtime: Runtime, id: GroupId, refounding: Refounding): Promise<void> =>
+const save = (
+  runtime: Runtime,
+  id: GroupId,
+  refounding: Refounding,
+  check?: (record: GroupRecord) => Promise<void>,
+): Promise<void> =>
   command(runtime, {
     read: () => knownGroup(runtime, id),
-    decide: async () => ({ change: { refounding }, answer: undefined }),
+    decide: async (record) => {
+      await check?.(record);
+      return { change: { refounding }, answer: undefined };
+    },
+  });
+
+/** Leaves the record of another caller as it is. */
+const updateOwn = (
+  runtime: Runtime,
+  id: GroupId,
+  own: { readonly at: Instant; readonly instance: InstanceId },
+  refounding: Refounding,
+): Promise<void> =>
+  command(runtime, {
+    read: () => knownGroup(runtime, id),
+    decide: async ({ refounding: stored }) => ({
+      answer: undefined,
+      ...(stored?.at === own.at && stored.open?.instance === own.instance && { change: { refounding } }),
+    }),
   });

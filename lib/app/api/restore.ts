@@ -9,17 +9,8 @@ import { flavorContext } from '../health/ask-flavor.js';
 import type { Invocation, Runtime } from '../runtime.js';
 import { allowRepairs } from './lifecycle.js';
 import { partnersOf } from './partners.js';
-import {
-  type Cluster,
-  clusterOf,
-  outcomeOf,
-  publishAndWake,
-  type Ran,
-  run,
-  stillRunning,
-  survivorOf,
-} from './recover.js';
-import { refound } from './refound.js';
+import { type Cluster, clusterOf, run, survivorOf, wake } from './recover.js';
+import { type Ran, readResumed, refound, stillRunning } from './refound.js';
 import { requireIdRepeated } from './require-group.js';
 
 /** Validates the request here, to fail early. The members check that the cluster is empty, right before the restore. */
@@ -49,7 +40,7 @@ const refuseIfAnotherRestores = async (cluster: Cluster, member: InstanceRecord)
   }
 };
 
-/** Reads the progress of a restore that outlasted its first call. It starts nothing. */
+/** Answers a call with `Resume`. */
 const readRestore = async (
   cluster: Cluster,
   from: string,
@@ -57,13 +48,16 @@ const readRestore = async (
 ): Promise<Result<'Flavor.Restore'>> => {
   const [instance = '', command = ''] = resume.split('/');
   const { id } = survivorOf(cluster, instance);
-  const answer = await cluster.runtime.shell.read(command, id);
-  if (answer.kind === 'running') return resultOf(cluster, id, from, { done: false, command, warnings: [] });
-  const { failure, warnings } = outcomeOf(answer, id);
+  const outcome = await readResumed(cluster, id, command);
+  if (outcome === undefined) return resultOf(cluster, id, from, { done: false, command, warnings: [] });
+  const { failure, warnings } = outcome;
   return failure === undefined
     ? resultOf(cluster, id, from, { done: true, command, warnings })
     : { ID: cluster.group.id, Instance: id, Reason: failure, Failed: true };
 };
+
+const restoredText = (instance: InstanceId, from: string): string =>
+  `"${instance}" has restored what ${from} holds`;
 
 const resultOf = (
   { group }: Cluster,
@@ -73,7 +67,7 @@ const resultOf = (
 ): Result<'Flavor.Restore'> => ({
   ID: group.id,
   Instance: instance,
-  Reason: `"${instance}" ${done ? 'has restored' : 'has begun to restore'} what ${from} holds`,
+  Reason: done ? restoredText(instance, from) : `"${instance}" has begun to restore what ${from} holds`,
   ...(done ? {} : { Resume: `${instance}/${command}` }),
   ...(warnings.length === 0 ? {} : { Warnings: warnings }),
 });
@@ -84,22 +78,14 @@ export const restoreNow = async (
   { ID, From }: Pick<Params<'Flavor.Restore'>, 'ID' | 'From'>,
   invocation: Invocation,
 ): Promise<Result<'Flavor.Restore'>> => {
+  const since = runtime.clock.now();
   const cluster = await clusterOf(runtime, ID);
   const task = taskOf(cluster, From);
   const { id } = await memberFor(cluster);
-  const result = resultOf(
-    cluster,
-    id,
-    From,
-    await refound(cluster, 'the restore', () => run(cluster, task, id, invocation)),
-  );
-  await publishAndWake(
-    cluster,
-    'cluster.restored',
-    [result.Reason, ...(result.Warnings ?? [])].join('; '),
-    id,
-  );
-  return result;
+  const asked = { kind: 'restore', instance: id, does: restoredText(id, From), since } as const;
+  const ran = await refound(cluster, asked, () => run(cluster, task, id, invocation));
+  await wake(cluster);
+  return resultOf(cluster, id, From, ran);
 };
 
 const taskOf = ({ runtime, group, revision, flavor }: Cluster, from: string): NodeTask => {

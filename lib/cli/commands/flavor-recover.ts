@@ -10,6 +10,8 @@ import { stepLines } from '../render/steps.js';
 import { otherGroupsText, silentWarning, survivorsText } from '../render/survivors.js';
 import { hanging, wrap } from '../render/wrap.js';
 import { addressedState } from '../target/address-steps.js';
+import { waitForNode } from '../wait-for-node.js';
+import { timeoutOf } from './group-wait.js';
 
 const GROUP: Word = { name: 'GROUP', help: 'the group whose members form the cluster' };
 
@@ -80,13 +82,16 @@ export const recover: Command = {
       help: 'the member to create it from (default: the only one, otherwise a prompt)',
     },
     { flags: '--confirm <group>', help: 'the name of the group, to skip the confirmation prompt' },
+    { flags: '--timeout <duration>', help: 'wait this long for the survivor', fallback: '1h' },
   ],
   examples: [
     'holdfast flavor recover managers',
     'holdfast flavor recover managers --survivor i-0abc --confirm managers',
   ],
+  exits: { 4: 'timed out; the recovery continues' },
   run: planningAgain(async (context, given) => {
     const group = given.word(0);
+    const timeout = timeoutOf(given);
     const target = await context.targetToChange();
     const [said, view] = [
       await target.call('Flavor.Healthy', { ID: group }),
@@ -132,16 +137,26 @@ export const recover: Command = {
     for (const warning of [...silentWarning(Survivors), ...(confirmed === undefined ? [] : [loss])])
       context.io.stderr.write(`${wrap(`warning: ${warning}`, context.width).join('\n')}\n`);
     await confirmByName(context, group, confirmed, loss);
-    const done = await target.call('Flavor.Recover', {
-      ID: group,
-      Instance: survivor,
-      Confirm: group,
+    const request = { ID: group, Instance: survivor, Confirm: group };
+    const begun = await target.call('Flavor.Recover', {
+      ...request,
       ...(confirmed === undefined && basedOnView(view)),
     });
-    return {
-      text: `Recovered ${done.ID}: ${hanging('', done.Reason, context.width)}`,
-      json: camelFields(done),
-    };
+    // Only the first answer says what the recovery leaves behind.
+    if (begun.Resume !== undefined)
+      context.io.stderr.write(`Recovering ${group}: ${hanging('', begun.Reason, context.width)}\n`);
+    const { result, exitCode } = await waitForNode(context, target, {
+      begun,
+      timeout,
+      failure: 'RecoveryFailed',
+      resume: (Resume) => target.call('Flavor.Recover', { ...request, Resume }),
+      working: async () => `${survivor} to found the cluster`,
+    });
+    const text =
+      result.Resume === undefined
+        ? `Recovered ${group}: ${hanging('', result.Reason, context.width)}`
+        : `The recovery of ${group} continues on ${survivor}; \`holdfast group events ${group}\` will show its outcome`;
+    return { text, json: camelFields(result), exitCode };
   }),
 };
 

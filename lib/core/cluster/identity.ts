@@ -1,6 +1,6 @@
 /** Nodes take a missing parameter `cluster` for "never founded", so the table remembers it (docs/internals/protocol/clusters.md#the-clusters-id). */
 
-import type { InstanceId, Instant } from '../base/ids.js';
+import type { GroupId, InstanceId, Instant } from '../base/ids.js';
 import { type InstanceRecord, isPresent, wasHealthy } from '../member/instance.js';
 import { type ClusterView, isWaitingIn, runsOn } from './cluster.js';
 
@@ -32,6 +32,20 @@ export interface Refounding {
   readonly id?: string | undefined;
   /** The ID of a second cluster that was in the parameter before, and is no result of the command. */
   readonly except?: string | undefined;
+  /** Set until the node's outcome is known. */
+  readonly open?: OpenRefounding;
+}
+
+/** A recovery or restore that may still be running. */
+export interface OpenRefounding {
+  readonly kind: 'recovery' | 'restore';
+  /** The group of the instance, which may be another group of the cluster. */
+  readonly group: GroupId;
+  readonly instance: InstanceId;
+  /** The reason of its event if it succeeds. */
+  readonly does: string;
+  /** The ID of the node's command, once that has outlasted its call. */
+  readonly command?: string;
 }
 
 interface IdentityFacts {

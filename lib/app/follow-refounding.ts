@@ -1,0 +1,74 @@
+/** The end of a recovery or restore that outlasts its call. The client may disconnect, so a pass follows it too. */
+
+import { ConflictError } from '../core/base/errors.js';
+import type { Instant } from '../core/base/ids.js';
+import type { OpenRefounding, Refounding } from '../core/cluster/identity.js';
+import { groupEvent } from '../core/group/group-event.js';
+import type { GroupRecord } from '../core/group/group-record.js';
+import { isPresent } from '../core/member/instance.js';
+import { type NodeOutcome, outcomeOf } from './node-outcome.js';
+import { publishEvents } from './publish-events.js';
+import type { Runtime } from './runtime.js';
+
+/** A call lasts a minute. If it is killed after sending, its command starts within this time, and the node then reports it. */
+const CALL_MS = 3 * 60_000;
+/** No document runs longer than twelve hours. */
+const LONGEST_COMMAND_MS = 13 * 3_600_000;
+
+const EVENTS = {
+  recovery: { succeeded: 'cluster.recovered', failed: 'cluster.recovery-failed' },
+  restore: { succeeded: 'cluster.restored', failed: 'cluster.restore-failed' },
+} as const;
+
+/** @returns `undefined` while the node may still be at work. */
+export const outcomeOfOpen = async (
+  { shell, clock, store }: Runtime,
+  at: Instant,
+  { group, instance, command }: OpenRefounding,
+): Promise<NodeOutcome | undefined> => {
+  const lost = (why: string) => ({ failure: `${instance} ${why}`, warnings: [] });
+  if (command === undefined)
+    return clock.now() < at + CALL_MS ? undefined : lost('may not have got the command');
+  const answer = await shell.read(command, instance);
+  if (answer.kind !== 'running') return outcomeOf(answer, instance);
+  // Systems Manager reports the command of a dead node as running until its timeout.
+  const member = (await store.instances(group)).find(({ id }) => id === instance);
+  if (member === undefined || !isPresent(member) || member.state !== 'running')
+    return lost('has stopped running before it finished');
+  return clock.now() < at + LONGEST_COMMAND_MS ? undefined : lost('has reported no result');
+};
+
+export const publishOutcome = async (
+  runtime: Runtime,
+  { kind, group, instance, does }: OpenRefounding,
+  { failure, warnings }: NodeOutcome,
+): Promise<void> => {
+  const { succeeded, failed } = EVENTS[kind];
+  const [name, reason] =
+    failure === undefined ? [succeeded, [does, ...warnings].join('; ')] : [failed, failure];
+  await publishEvents(runtime, [groupEvent(runtime.clock.now(), name, group, reason, { instance })]);
+};
+
+export const withoutOpen = ({ open: _, ...closed }: Refounding): Refounding => closed;
+
+/**
+ * Closes the group's open recovery or restore once its node has finished. The write decides which caller publishes the event.
+ * @returns whether it is still open.
+ */
+export const followRefounding = async (
+  runtime: Runtime,
+  { id, intent, refounding }: GroupRecord,
+): Promise<boolean> => {
+  const open = refounding?.open;
+  if (refounding === undefined || open === undefined) return false;
+  const outcome = await outcomeOfOpen(runtime, refounding.at, open);
+  if (outcome === undefined) return true;
+  try {
+    await runtime.store.command(id, { refounding: withoutOpen(refounding) }, { intent });
+  } catch (error) {
+    if (error instanceof ConflictError) return true;
+    throw error;
+  }
+  if (open.group === id) await publishOutcome(runtime, open, outcome);
+  return false;
+};

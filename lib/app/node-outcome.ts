@@ -1,0 +1,20 @@
+import type { InstanceId } from '../core/base/ids.js';
+import { lastLine } from '../core/text/last-line.js';
+import type { NodeAnswer } from '../ports/node-shell.js';
+
+export interface NodeOutcome {
+  readonly failure?: string;
+  readonly warnings: readonly string[];
+}
+
+/** A finished command's failure or warnings. A script warns with a line `holdfast: warning: ...` on standard error. */
+export const outcomeOf = (
+  answer: Exclude<NodeAnswer, { kind: 'running' }>,
+  node: InstanceId,
+): NodeOutcome => {
+  if (answer.kind === 'failed') return { failure: `it failed on ${node}: ${answer.reason}`, warnings: [] };
+  const { exitCode, stderr } = answer.output;
+  if (exitCode !== 0)
+    return { failure: `it failed on ${node}: exit code ${exitCode}, ${lastLine(stderr)}`, warnings: [] };
+  return { warnings: [...stderr.matchAll(/^holdfast: warning: (.{1,500})/gm)].map(([, text = '']) => text) };
+};

@@ -1,0 +1,114 @@
+import type { Params, Result } from '../app/api-types.js';
+import { plural } from '../core/text/plural.js';
+import type { Context } from './command.js';
+import type { ExitCode } from './exit-code.js';
+import { Failure } from './failure.js';
+import { startProgress } from './progress.js';
+import type { Target } from './target/target.js';
+
+/** Each health check runs a command on every member. */
+const POLL_MS = 10_000;
+
+/** The node goes on whether or not the control plane answers, so these do not end the wait. */
+const PASSING = new Set(['Throttled', 'Conflict', 'Unanswered', 'Unreachable']);
+
+type Answer = Pick<Result<'Flavor.Restore'>, 'ID' | 'Reason' | 'Resume' | 'Failed'>;
+
+interface Wait<A extends Answer> {
+  /** The first answer to the request. */
+  readonly begun: A;
+  /** The timeout in milliseconds. With 0, only the node's own work counts. */
+  readonly timeout: number;
+  /** The code of the error if the node fails. */
+  readonly failure: string;
+  resume(token: string): Promise<A>;
+  /** What the node is doing. */
+  working(answer: A): Promise<string>;
+  /** What is missing after the node has finished. */
+  missing?(): Promise<readonly string[]>;
+}
+
+interface Waited<A> {
+  readonly result: A;
+  readonly waitsFor: readonly string[];
+  readonly exitCode: ExitCode;
+}
+
+/**
+ * Waits until the node of a recovery or restore has finished and nothing is missing, or until the time is over or the user interrupts.
+ * @returns the last answer, and what is still missing. @throws {Failure} when the node fails.
+ */
+export async function waitForNode<A extends Answer>(
+  context: Context,
+  target: Target,
+  { begun, timeout, failure, resume, working, missing }: Wait<A>,
+): Promise<Waited<A>> {
+  const { clock } = context.world;
+  const until = clock.now() + timeout;
+  const progress = startProgress(context.io, context.quiet);
+  let result = begun;
+  const check = async (): Promise<readonly string[]> => {
+    if (result.Resume !== undefined) result = await resume(result.Resume);
+    if (result.Resume !== undefined) return [await working(result)];
+    if (result.Failed) throw new Failure(failure, result.Reason);
+    return (await missing?.()) ?? [];
+  };
+  try {
+    for (;;) {
+      const waitsFor = await check().catch((error: unknown) => {
+        if (error instanceof Failure && PASSING.has(error.code)) return [`an answer from ${target.name}`];
+        throw error;
+      });
+      if (waitsFor.length === 0 || (timeout === 0 && result.Resume === undefined))
+        return { result, waitsFor, exitCode: 0 };
+      if (clock.now() + POLL_MS > until) return { result, waitsFor, exitCode: 4 };
+      progress.update(`${begun.ID}: waiting for ${waitsFor.join('; ')}`);
+      await clock.sleep(POLL_MS);
+      if (context.io.signal.aborted) return { result, waitsFor, exitCode: 130 };
+    }
+  } finally {
+    progress.stop();
+  }
+}
+
+interface Restore extends Pick<Wait<Result<'Flavor.Restore'>>, 'begun' | 'timeout'> {
+  readonly request: Params<'Flavor.Restore'>;
+  readonly declared: number;
+}
+
+/** Also waits until all declared members are healthy. It checks the nodes themselves, because the stored status is from before the restore. */
+export const waitForRestore = (
+  context: Context,
+  target: Target,
+  { request, declared, ...wait }: Restore,
+): Promise<Waited<Result<'Flavor.Restore'>>> =>
+  waitForNode(context, target, {
+    ...wait,
+    failure: 'RestoreFailed',
+    resume: (Resume) => target.call('Flavor.Restore', { ...request, Resume }),
+    working: (answer) => loadText(target, answer),
+    missing: async () => missingMembers(await target.call('Flavor.Healthy', { ID: request.ID }), declared),
+  });
+
+/** A Galera member finishes its running backup before the load (`lib/flavors/mysql/restore.sh`). */
+async function loadText(target: Target, { ID, Instance }: Result<'Flavor.Restore'>): Promise<string> {
+  const running = (await target.call('Group.DescribeGroup', { ID })).Backup?.Running;
+  return running?.Instance === Instance
+    ? `${Instance} to finish its own backup, which began at ${running.Since}, and to load the backup`
+    : `${Instance} to load the backup`;
+}
+
+function missingMembers(
+  { Instances, Cluster }: Result<'Flavor.Healthy'>,
+  declared: number,
+): readonly string[] {
+  const absent = declared - Instances.length;
+  return [
+    ...(Cluster === undefined || Cluster.Quorum === 'kept' ? [] : ['a quorum']),
+    ...Instances.filter(({ Health }) => Health !== 'healthy').map(
+      ({ ID, Reason }) =>
+        `${ID} to join, or to be replaced after Repair.Grace or UnhealthyTimeout (${Reason})`,
+    ),
+    ...(absent > 0 ? [`${plural(absent, 'member')} to be launched`] : []),
+  ];
+}
