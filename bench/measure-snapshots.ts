@@ -31,7 +31,7 @@ const documentOf = (pets: number) => ({
       },
     },
     Flavor: { Plugin: 'vanilla' },
-    // The second set lets the first expire, as each set does after a week.
+    // From the third on, each set lets an earlier one expire, as by default after a week.
     Backup: { Snapshots: { Every: `${HOURS}h`, Keep: 1 } },
   },
 });
@@ -44,7 +44,7 @@ const restFigures = async (
   const plane = await startPlane();
   try {
     await plane.commit([documentOf(pets)]);
-    await plane.clock.advance(3_600_000);
+    await plane.clock.advance((HOURS + 1) * 3_600_000);
     await plane.converge();
     await plane.toMinute(5_000);
     const counted = countCalls(plane.cloud.callLog);
