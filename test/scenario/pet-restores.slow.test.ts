@@ -170,6 +170,19 @@ describe('a restore', () => {
     },
   );
 
+  petStory('ends if a commit drops its volume meanwhile', async (pets) => {
+    const snapshot = await withBadData(pets, TWO);
+    await pets.world.api('Group.Freeze', { ID, Reason: 'think' });
+    await restore(pets, snapshot);
+    await pets.commit({ properties: { Abandon: ['volume wal at /wal'] } });
+    await pets.world.api('Group.Thaw', { ID });
+    await pets.minutes(4);
+    expect([pets.served(), await pets.told('volume.not-restored')]).toEqual([
+      ['bad'],
+      [expect.stringContaining('"wal" is no longer declared')],
+    ]);
+  });
+
   petStory('ends if the rollback of an upgrade has left it open', async (pets) => {
     const snapshot = await withBadData(pets);
     await pets.world.api('Group.Freeze', { ID, Reason: 'upgrade' });
@@ -214,7 +227,10 @@ describe('a restore', () => {
       await pets.minutes(8);
       const { text } = await pets.holdfast(`volume forget ${ID} ${third}`);
       expect([text.includes(second ?? ''), text.includes(first ?? '')]).toEqual([true, false]);
-      expect(await restore(pets, snapshot)).toMatchObject({ exitCode: 0 });
+      expect(await restore(pets, snapshot)).toEqual({
+        exitCode: 0,
+        text: expect.not.stringMatching(/stays on|To undo/),
+      });
       expect(pets.served()).toEqual(['good']);
     },
   );

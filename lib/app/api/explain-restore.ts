@@ -61,12 +61,20 @@ const revisionLine = ({ record: { id, revision, history, rollout, steady } }: Pl
 };
 
 /** The edit without which the restored pet cannot be launched; `undefined` if the document needs none. */
-export const missingEdit = ({ slot, zone }: ChosenRestore, revision: Revision): string | undefined => {
+export const missingEdit = (
+  { slot, zone, sources }: ChosenRestore,
+  revision: Revision,
+): string | undefined => {
   const { allocation } = revision.spec;
-  const isDeclared = allocation.kind === 'logicalIds' && allocation.logicalIds.includes(slot);
+  const pets: readonly string[] = allocation.kind === 'size' ? [] : allocation.logicalIds;
+  const owner = pets.find((it) => it === sources[0]?.owner);
+  const move =
+    owner === undefined
+      ? ''
+      : `, in place of ${owner} if the pet moves${revision.spec.protect ? ' (that needs Protect: false)' : ''}`;
   const hasSubnet = poolsForSlot(slot, revision).some((it) => (it.zone ?? zone) === zone);
   const edits = [
-    !isDeclared && `declare ${slot} in Allocation.LogicalIDs`,
+    !pets.includes(slot) && `declare ${slot} in Allocation.LogicalIDs${move}`,
     !hasSubnet &&
       (revision.interfaces === undefined
         ? `add a subnet of ${slot} in ${zone} to Instance.Properties.Subnets`

@@ -100,10 +100,13 @@ const waitForPet = (context: Context, target: Target, begun: Restore, timeout: n
 };
 
 /** @throws {Failure} if the restore has ended, and the pet still has the volumes that it was to replace. */
-const requireExchanged = async (target: Target, { ID, Pet, Names, Replaces }: Restore): Promise<void> => {
+const requireExchanged = async (
+  target: Target,
+  { ID, Pet, Names, Replaces, Lost = [] }: Restore,
+): Promise<void> => {
   const { Volumes } = await target.call('Volume.List', { ID });
   const own = Volumes.filter(
-    (it) => it.LogicalID === Pet && !(it.ReplacedBy ?? it.CopyOf) && !Replaces.includes(it.ID),
+    (it) => it.LogicalID === Pet && !(it.ReplacedBy ?? it.CopyOf) && ![...Replaces, ...Lost].includes(it.ID),
   );
   if (Names.every((name) => own.some(({ Name }) => Name === name))) return;
   const { Events } = await target.call('Group.Events', { ID });

@@ -3,7 +3,7 @@
 import { RefusedError } from '../base/errors.js';
 import { type Instant, type LogicalId, logicalId } from '../base/ids.js';
 import { isIpv4 } from '../base/ip-range.js';
-import type { InstanceRecord } from '../member/instance.js';
+import { type InstanceRecord, OLDEST_READ_MS } from '../member/instance.js';
 import { LOGICAL_ID_TAG, RESTORED_TAG, VOLUME_TAG } from '../member/tags.js';
 import type { Revision } from '../spec/group-spec.js';
 import { poolsForSlot } from '../spec/pools.js';
@@ -26,6 +26,7 @@ interface RestoreFacts {
   readonly kept: readonly VolumeDescription[];
   readonly snapshots: readonly SnapshotDescription[];
   readonly members: readonly InstanceRecord[];
+  readonly now: Instant;
 }
 
 /** The source of one volume, and the pet that had its data. */
@@ -42,7 +43,9 @@ export interface ChosenRestore {
   readonly zone: string;
   /** Empty if the pet has all the named volumes already. */
   readonly sources: readonly RestoreSource[];
+  /** The volumes that leave service: those that keep their data, and those that are deleted or in error. */
   readonly replaced: readonly PetVolume[];
+  readonly lost: readonly PetVolume[];
   /** The pet's volumes that keep their data. */
   readonly unchanged: readonly PetVolume[];
 }
@@ -62,6 +65,10 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
   const own = volumesOfPet(slot, facts);
   const sources = named.filter(({ id }) => !own.some((it) => it.id === id));
   const isReplaced = ({ name }: PetVolume) => sources.some(({ declared }) => declared.name === name);
+  // A stale read omits a new volume.
+  const isLost = ({ id, name }: PetVolume) =>
+    !claimsOf(facts.kept, slot, name).some((it) => it.id === id) &&
+    !facts.recorded.some((it) => it.id === id && facts.now < it.at + OLDEST_READ_MS);
   const unchanged = own.filter((it) => !isReplaced(it));
   const zone =
     wish.zone ??
@@ -89,7 +96,8 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
     slot,
     zone,
     sources: sources.map((it) => ('volume' in it ? it : grown(it, own, facts))),
-    replaced: own.filter(isReplaced),
+    replaced: own.filter((it) => isReplaced(it) && !isLost(it)),
+    lost: own.filter((it) => isReplaced(it) && isLost(it)),
     unchanged,
   };
 };

@@ -12,6 +12,7 @@ import {
   isOff,
   isPresent,
 } from '../../../lib/core/member/instance.js';
+import type { MemberSnapshots } from '../../../lib/core/member/member-snapshots.js';
 import type { Revision } from '../../../lib/core/spec/group-spec.js';
 import type { Situated } from './arbitrary-features.js';
 import { HOUR, MINUTE, NOON, SECOND } from './planner-samples.js';
@@ -184,6 +185,17 @@ const drawPlugin: Draw = ({ member, revision }) =>
 const drawTargetAnswer: Draw = ({ member, oneIn }) =>
   member.health === 'unhealthy' && oneIn(4) && { targetAnswer: { targetGroup: 'web', httpStatus: 403 } };
 
+const drawSnapshots: Draw = ({ member, revision, recently, pick }) =>
+  revision.spec.snapshots &&
+  isPresent(member) &&
+  member.everHealthy && {
+    snapshots: {
+      since: member.launchedAt,
+      ...(revision.volumes === undefined && { losesData: true }),
+      ...pick<MemberSnapshots>({}, { readyAt: recently() }, { failure: 'denied' }),
+    },
+  };
+
 const DRAWS = [
   drawUnproved,
   drawLaunch,
@@ -197,6 +209,7 @@ const DRAWS = [
   drawServiceHook,
   drawPlugin,
   drawTargetAnswer,
+  drawSnapshots,
 ];
 
 /** Returns the group with a history on its members' records, and with the settings that some of those fields need. */
@@ -215,6 +228,9 @@ export const withHistory = (
     ...given.revision,
     spec: {
       ...spec,
+      ...(spec.allocation.kind !== 'size' &&
+        !given.revision.quorum &&
+        seed % 2 === 0 && { snapshots: { everySeconds: 21_600, keep: 28 } }),
       ...(oneIn(8) && { hooks: { ...spec.hooks, beforeService } }),
       ...(needsEc2 === undefined && oneIn(15) && { instance: { plugin: 'docker', properties: {} } }),
     },

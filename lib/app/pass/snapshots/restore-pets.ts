@@ -56,6 +56,9 @@ const endIgnored = async (state: PassState): Promise<void> => {
 const advance = async (state: PassState, restore: PetRestore): Promise<void> => {
   const { slot, parts, isReady } = restore;
   const now = state.runtime.clock.now();
+  const dropped = parts.find(({ name }) => !state.revision.volumes?.some((it) => it.name === name));
+  if (dropped !== undefined)
+    return giveUp(state, restore, `the volume "${dropped.name}" is no longer declared`);
   const found: PartState[] = [];
   for (const part of parts) found.push(await stateOfPart(state, part));
   const missing = found.flatMap((it) => ('why' in it ? it : []));
