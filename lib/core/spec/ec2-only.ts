@@ -20,7 +20,7 @@ export const EC2_ONLY_KEYS: Readonly<Record<string, Ec2Only>> = {
   Ephemeral: { lacks: 'way to report that an instance shut itself down', applies: (value) => value === true },
   Refresh: { lacks: 'image aliases' },
   ImagesFrom: { lacks: 'image aliases' },
-  Backup: { lacks: 'EBS volumes, and no instance role that may write to S3' },
+  Backup: { lacks: 'EBS snapshots or role for S3' },
   'Hooks.BeforeEnd.OnFailure': {
     lacks: 'support for retained instances',
     applies: (value) => value === 'retain',

@@ -54,6 +54,38 @@ const by =
   (runtime, request) =>
     call(runtime, method, { ...params, ...request });
 
+/** Shows the group to a command as the pet `a`, which has an instance and a second volume. */
+const onPet =
+  (command: Command): Command =>
+  ({ parser, store, volumes, ...runtime }, request) => {
+    const slot = logicalId('a');
+    const revision: typeof parser.revision = (...stored) => {
+      const { spec, ...rest } = parser.revision(...stored);
+      const allocation = { kind: 'logicalIds', logicalIds: [slot] } as const;
+      return {
+        ...rest,
+        spec: { ...spec, allocation },
+        volumes: [{ name: 'data', mount: '/data', type: 'gp3' }],
+      };
+    };
+    const tags = { 'infrakit.logical_id': slot, 'holdfast.volume': 'data' };
+    const second = {
+      id: volumeId('vol-2'),
+      state: 'available',
+      zone: 'z',
+      sizeGib: 8,
+      type: 'gp3',
+      tags,
+      attachments: [],
+    } as const;
+    const pet = {
+      parser: { ...parser, revision },
+      store: { ...store, instances: async () => [sampleInstance({ logicalId: slot, state: 'running' })] },
+      volumes: { ...volumes, kept: async () => [{ ...second, id: volumeId('vol-1') }, second] },
+    };
+    return command({ ...runtime, ...pet }, request);
+  };
+
 const Confirm = true;
 const unwatch = completing(by('Group.Unwatch', { ID }), 'free');
 const destroy = completing(by('Group.Destroy', { ID }), 'destroyed');
@@ -91,6 +123,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'Group.Thaw of the fleet': by('Group.Thaw', {}),
   'Group.OverrideBreaker': by('Group.OverrideBreaker', { ID, For: '5h' }),
   'Volume.Forget': by('Volume.Forget', { ID, Volume: 'vol-1' }),
+  'Volume.Snapshot': onPet(by('Volume.Snapshot', { ID })),
+  'Volume.Restore': onPet(by('Volume.Restore', { ID, From: ['vol-2'] })),
   'an upload': upload(version('d', 3), '02'),
   'an edit': by('Group.CommitGroups', { Specs: [version('e')], IfRevision: 3, Confirm }),
   'Group.Evacuate': by('Group.Evacuate', { Zone: 'eu-west-1a' }),
@@ -168,12 +202,12 @@ const succeeds = (command: Command, runtime: Runtime): Promise<boolean> =>
 const intentIn = (table: MemoryTable): string => {
   const { watch, specHash, freeze, fleetFreeze, rollout, restartBefore, breakerOverrideUntil, ...lists } =
     recordIn(table);
-  const { destroying, reported, aside, volumes, evacuations } = lists;
+  const { destroying, reported, aside, volumes, evacuations, restores, setRequests } = lists;
   const hookAnswer = table.instances.get(groupId(ID))?.get('i-1')?.value.endAnswer?.result;
   return JSON.stringify({
     ...{ evacuations, fleet: table.fleet, hookAnswer },
     ...{ watch, specHash, freeze, fleetFreeze, restartBefore, breakerOverrideUntil },
-    ...{ destroying, reported, aside, volumes, rollout: rollout?.status },
+    ...{ destroying, reported, aside, volumes, restores, setRequests, rollout: rollout?.status },
   });
 };
 
