@@ -187,7 +187,7 @@ export const CLUSTER_STORIES: Stories<ClusterCause> = {
       await foundNothing(world, onVolume);
       interceptCommands(world.cloud, world.software(), async ({ run, parameters }) =>
         withList(await run(), (list) =>
-          atob(parameters.Members?.[0] ?? '') === 'fixed' ? list : { Quorum: false },
+          atob(parameters.Members?.[0] ?? '').startsWith('fixed\n') ? list : { Quorum: false },
         ),
       );
       await world.commit(onVolume);

@@ -47,7 +47,8 @@ const story = (title: string, play: (world: World, sent: string[]) => Promise<vo
           if (text('Text').startsWith('exit ') && delivery.arrived())
             return { exitCode: Number(text('Text').slice(5)), stdout: '', stderr: '' };
           const result = await models.runOnNode(id, document, parameters, delivery);
-          const wrong = WRONG[text('Members')];
+          // Only comments follow the first line.
+          const wrong = WRONG[text('Members').split('\n', 1)[0] ?? ''];
           return wrong ? { ...result, stdout: result.stdout.replace(wrong[0], wrong[1]) } : result;
         },
       });
