@@ -151,7 +151,7 @@ describe('a full quota', () => {
   scenario(
     'takes a probe that waits for the database whose vCPUs it has',
     async (world) => {
-      await world.commit(pets('db', ['a']));
+      await world.commit(pets('db', ['a'], { properties: { Backup: { Snapshots: false } } }));
       const { fail, serving } = await site(world);
       world.faults.add({ kind: 'vcpu-quota', vcpus: 8 });
       fail(() => running(world, 'db').length === 0);
