@@ -202,7 +202,9 @@ story('groups of one give up their failed successors in turn', { drainSeconds: 6
   let isBroken = true;
   it.failTargets(() => isBroken);
   await world.advance(720);
-  expect([it.left(), it.decides()]).toEqual([[], true]);
+  expect(it.left()).toEqual([]);
+  // Each leader's termination is followed by an election of 14 s.
+  await world.until('a leader', it.decides, 15);
   isBroken = false;
   for (const id of ['m0', 'm1', 'm2']) await world.settle(id, 900);
 });
@@ -221,16 +223,23 @@ story(
   },
 );
 
-story("a group is not woken for another group's silent or lost voter", {}, async (world, it) => {
-  await world.api('Group.Freeze', { ID: 'm1', Reason: 'incident' });
-  await world.advance(120);
-  let wakes = 0;
-  world.before(({ operation, input }) => {
-    if (operation.startsWith('SendMessage') && /m[02]\\"/.test(JSON.stringify(input))) wakes += 1;
-  });
-  world.software().kill(it.first[1] ?? '');
-  await world.advance(180);
-  world.others.terminate(it.first[1] ?? '');
-  await world.advance(180);
-  expect([wakes, clusterOf(world, 'swarm').members.length]).toEqual([0, 3]);
-});
+story(
+  "a group gets one pass for another group's silent or lost voter, and reports no problem",
+  {},
+  async (world, it) => {
+    await world.api('Group.Freeze', { ID: 'm1', Reason: 'incident' });
+    await world.advance(120);
+    const records = () => Promise.all(['m0', 'm2'].map(world.record));
+    const before = await records();
+    world.software().kill(it.first[1] ?? '');
+    await world.advance(180);
+    world.others.terminate(it.first[1] ?? '');
+    await world.advance(180);
+    for (const [at, { fence, status }] of (await records()).entries()) {
+      // Each pass takes the lease, which raises the fence.
+      expect(fence - (before[at]?.fence ?? 0)).toBe(1);
+      expect([status.problems, status.pending]).toEqual([undefined, undefined]);
+    }
+    expect(clusterOf(world, 'swarm').members).toHaveLength(3);
+  },
+);
