@@ -39,10 +39,12 @@ describe('a lost quorum', () => {
     expect(steps.map(({ Kind, Target }) => Target ?? Kind)).toEqual([
       'servers',
       'wait',
+      'dead-members',
       'network',
       'command',
     ]);
     expect(instancesIn(steps[0]?.Does)).toEqual(dead);
+    expect(instancesIn(steps[2]?.Command)).toEqual(dead);
     expect(steps[0]?.Does).toContain('journalctl -u holdfast-etcd');
   });
 
