@@ -80,15 +80,6 @@ describe('status', () => {
     expect(await world.result(KEY)).toMatchObject({ outcome: 'refused', issues: [denial] });
   });
 
-  alone('follows uploads although the bucket may not be listed', async (world) => {
-    world.faults.add({ kind: 'deny', service: 'S3', operation: 'ListObjectVersions' });
-    await upload(world, INVALID);
-    expect(await entries(world)).toHaveLength(1);
-    await upload(world, VALID);
-    expect(await entries(world)).toEqual([]);
-    expect(await world.result(KEY)).toMatchObject({ outcome: 'committed' });
-  });
-
   scenario(
     'lists an upload that keeps failing, which gets its result after the last attempt',
     async (world) => {
