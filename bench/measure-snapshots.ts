@@ -119,8 +119,8 @@ export const measureSnapshots: Measurement = {
         ...(await restoreFigures()),
       ],
       notes: [
-        'The pets are one group, each with one volume and no `HealthCheck`. Each takes one set. An earlier one expires with it, or with the next if the interval was a few seconds short. The calls include the hourly launch checks.',
-        `The restore runs at AWS's timings. Its target is ${RESTORE_FACTOR} times a \`destroy-instance\`, plus ${DEFAULT_TIMING.volumeMs / 1000} s to create the volume. EC2 then loads the blocks on first use, which is not modelled.`,
+        'The pets are one group, each with one volume and no `HealthCheck`. The calls include launch checks.',
+        `The restore runs at AWS's timings. Its target is ${RESTORE_FACTOR} times a \`destroy-instance\`, plus ${DEFAULT_TIMING.volumeMs / 1000} s to create the volume. Lazy loading is not modelled.`,
       ],
     };
   },
