@@ -67,8 +67,8 @@ describe('a Restore for a destroyed group whose volumes have data', () => {
     await world.commit(copy(early));
     expect(await source(world)).toEqual({ ...early, Pending: true });
     await world.settle(ID, 3_600);
-    for (let Keep = 3; Keep < 20; Keep++)
-      await world.commit(copy(late, 'data', { Backup: { Every: '1d', Keep, Bucket: 'shop-backups' } }));
+    for (let minutes = 13; minutes < 30; minutes++)
+      await world.commit(copy(late, 'data', { Repair: { Grace: `${minutes}m` } }));
     await destroy(world);
     await expect(world.commit(copy(late)), 'the running group has ignored it').rejects.toThrow(REFUSAL);
     await create(world, copy(early));
