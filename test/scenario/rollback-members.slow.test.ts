@@ -18,10 +18,11 @@ import type { World } from '../support/world.js';
 const FOUR = [...PET_ADDRESSES, '10.0.2.20'];
 const BOTH = ['subnet-1', 'subnet-2'];
 
+/** Without snapshots, a release terminates its first pet within the minute that these stories give it. */
 const db = (input: object, ids: readonly string[] = PET_ADDRESSES, Subnets = ['subnet-1']) =>
   pets(ID, ids, {
     instance: { RunInstancesInput: { InstanceType: 't3.small', ...input }, Subnets },
-    properties: { Updating: { OnFailure: 'rollback', HealthTimeout: '5m' } },
+    properties: { Updating: { OnFailure: 'rollback', HealthTimeout: '5m' }, Backup: { Snapshots: false } },
   });
 
 /** How many members have been terminated when the group has converged. */
