@@ -183,6 +183,7 @@ describe('the termination of a pet without Volumes', () => {
     pets.world.software().kill(pets.instance());
     await pets.replacementOf(pets.instance());
     expect(seen).toEqual([['scheduled:completed', 'replacement:completed', 'replacement:pending']]);
+    expect(await pets.told('snapshot.failed')).toEqual([]);
     await pets.minutes(30);
     expect((await pets.holdfast('status')).text.replace(/\s+/g, ' ')).toContain(
       `its disks are in ${pets.snapshots()[1]?.id}`,

@@ -10,6 +10,7 @@ import {
   firstSetAt,
   listingAt,
   nextSet,
+  SET_READY_MS,
   SET_REQUEST_MS,
 } from '../../../core/volumes/snapshot-schedule.js';
 import { expiredSnapshots, type SnapshotDescription } from '../../../core/volumes/snapshots.js';
@@ -39,7 +40,9 @@ const nextSets = (
   return state.records
     .filter(canSnapshot)
     .flatMap((member) => {
-      const set = nextSet(member, { policy, requests, isAwaited: awaited.has(member.id) });
+      // The plan is older than a set that this pass has seen completed.
+      const isAwaited = awaited.has(member.id) && now >= (member.snapshots?.readyAt ?? 0) + SET_READY_MS;
+      const set = nextSet(member, { policy, requests, isAwaited });
       return set ? { ...set, member } : [];
     })
     .sort((a, b) => Number(a.reason === 'scheduled') - Number(b.reason === 'scheduled') || a.at - b.at);
