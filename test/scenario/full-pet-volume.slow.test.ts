@@ -56,6 +56,12 @@ describe('a pet whose full volume stops its server', () => {
     expect([world.software().serves(successor), await problems(world)]).toEqual([true, []]);
   });
 
+  story('is replaced at most hourly', async (world) => {
+    await fillTwice(world);
+    await world.advance(80 * MINUTES);
+    expect([launches(world), (await problems(world))?.[0]]).toEqual([3, 'disk failing']);
+  });
+
   story('is replaced if its host fails', async (world) => {
     const successor = await fillTwice(world);
     world.others.crash(successor, 'system');
@@ -107,7 +113,7 @@ describe('a pet whose volume is always full', () => {
   });
 
   story(
-    'is not called failing while its successor boots, and offers to replace one that stays down',
+    'is not called failing while its successor boots, and replaces one that stays down after an hour',
     async (world) => {
       alwaysFull(world);
       const first = petOf(world);
@@ -123,6 +129,10 @@ describe('a pet whose volume is always full', () => {
         `holdfast group destroy-instance ${ID} ${petOf(world)}`,
       );
       expect([launches(world), await problems(world)]).toEqual([2, expect.arrayContaining(['disk failing'])]);
+      await world.advance(50 * MINUTES);
+      expect(launches(world)).toBe(2);
+      await world.advance(10 * MINUTES);
+      expect([launches(world), world.software().serves(petOf(world))]).toEqual([3, true]);
     },
   );
 
