@@ -138,7 +138,7 @@ export interface DeclaredInTemplate {
   readonly onRemoval: 'destroy' | 'unwatch' | 'retain';
 }
 
-/** What `holdfast shell` does on an instance. */
+/** The task of `holdfast shell` on an instance. */
 export type SessionTask =
   | { readonly kind: 'shell' }
   | { readonly kind: 'command'; readonly command: readonly string[] }

@@ -22,9 +22,9 @@ interface Wait<A extends Answer> {
   /** The code of the error if the node fails. */
   readonly failure: string;
   resume(token: string): Promise<A>;
-  /** What the node is doing. */
+  /** The node's current work. */
   working(answer: A): Promise<string>;
-  /** What is missing after the node has finished. */
+  /** The conditions that are still unmet after the node has finished. */
   missing?(): Promise<readonly string[]>;
 }
 

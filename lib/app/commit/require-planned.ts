@@ -39,7 +39,7 @@ export const requirePlanned = (basedOn: BasedOn | undefined, proposals: readonly
   if (stale.length > 0) throw new ConfirmationNeededError(firstOf(stale, MAX_LISTED), basisOfAll(proposals));
 };
 
-/** The same for a command that is not a commit. `plan` has the lines of its new plan, if the control plane makes it. */
+/** Refuses a stale plan of a command that is not a commit. `plan` has the lines of its new plan, if the control plane makes it. */
 export const requirePlannedGroup = (
   basedOn: BasedOn | undefined,
   record: GroupRecord,

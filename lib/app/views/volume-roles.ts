@@ -22,7 +22,7 @@ export const petVolumeBeside = (
   return highest !== undefined && rankOf(highest) > rankOf(volume) ? highest.id : undefined;
 };
 
-/** What a volume is to its pet. One that a restore has created in vain counts as replaced. */
+/** A volume's role for its pet. A volume that a restore has created in vain counts as replaced. */
 export const roleView = (
   volume: VolumeDescription,
   all: readonly VolumeDescription[],

@@ -11,7 +11,7 @@ interface Facts extends Pick<GroupRecord, 'watch' | 'status'> {
   readonly unobservedSince?: Instant | undefined;
 }
 
-/** What a group's clients have lost. It changes no condition and no alarm, because those wait for a loss that lasts. */
+/** The loss of service for a group's clients. It changes no condition and no alarm, because those wait for a loss that lasts. */
 export const serviceLoss = (facts: Facts): { readonly isDown: boolean; readonly lacksQuorum: boolean } => {
   const { watch, status, counts, declared } = facts;
   const isKnown = watch === 'watched' && (facts.unobservedSince ?? status.unobserved) === undefined;

@@ -10,7 +10,7 @@ export type NewInstance = Omit<
   /** The existing interface to launch on. Without it, one is created. */
   readonly onInterface?: InterfacePlace;
   readonly devices: readonly string[];
-  /** Those of the devices whose disks outlive the instance. */
+  /** The devices whose disks outlive the instance. */
   readonly keptDevices?: readonly string[];
   readonly tags: Tags;
   readonly volumeTags: Tags;
