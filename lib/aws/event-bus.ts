@@ -4,7 +4,7 @@ import { EVENT_SOURCE, isChatEvent } from '../core/deployment.js';
 import type { GroupEvent } from '../core/group/group-event.js';
 import { eventDetail } from '../core/group/group-event.js';
 import { chatText } from '../core/text/chat-text.js';
-import { operatorText } from '../core/text/operator-text.js';
+import { withReadableTimes } from '../core/text/readable-times.js';
 import type { EventBus, Log } from '../ports/outbox.js';
 
 /** The batch limit of PutEvents, and the number of concurrent calls. */
@@ -38,7 +38,7 @@ export function eventBridgeBus(options: {
       Detail: JSON.stringify({
         ...eventDetail(stack, told),
         plainReason: withoutEscapes(reason),
-        ...(isChatEvent(event) ? { chatReason: chatText(withoutEscapes(operatorText(reason))) } : {}),
+        ...(isChatEvent(event) ? { chatReason: chatText(withoutEscapes(withReadableTimes(reason))) } : {}),
         ...(by ? { by } : {}),
       }),
     };

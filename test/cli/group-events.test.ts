@@ -30,7 +30,7 @@ describe('holdfast group events', () => {
     expect(ran.out).toBe(
       [
         '2026-11-22 11:00:01  group.committed',
-        '    revision 1: Managing 1 instance',
+        '    revision 1: Managing 1 instances',
         '2026-11-22 11:00:02  instance.launched  i-2',
         '    number 2',
         '2026-11-22 11:00:03  instance.destroyed  i-2',

@@ -29,7 +29,12 @@ const done = groupView({ Rollout: rolloutView({ Status: 'succeeded', Replaced: 3
 describe('holdfast group wait during a rollout', () => {
   it('shows new, old and failed counts, the current step, and what it waits for until when', async () => {
     const first = updating(
-      { Replaced: 0, Phase: 'canary', WaitsFor: 'i-2 to be healthy', Until: '2026-11-22T12:05:00.000Z' },
+      {
+        Replaced: 0,
+        Phase: 'canary',
+        WaitsFor: 'waiting for i-2 to be healthy',
+        Until: '2026-11-22T12:05:00.000Z',
+      },
       {
         Instances: [
           instanceView({ UpToDate: false }),

@@ -141,7 +141,7 @@ describe('a control plane that only observes', () => {
     await minutes(3);
     expect([ids(), await events('web', 'group.observed')]).toMatchObject([
       [],
-      [{ Reason: 'would launch 1' }],
+      [{ Reason: 'would launch 1 instance' }],
     ]);
   });
 

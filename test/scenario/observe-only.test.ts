@@ -32,15 +32,15 @@ describe('a control plane that only observes', () => {
       await world.commit(cattle('new', 3));
       await world.commit(cattle('old', 2));
       await world.advance(600);
-      expect(await observed(world, 'new')).toEqual(['would launch 3']);
+      expect(await observed(world, 'new')).toEqual(['would launch 3 instances']);
       expect(await observed(world, 'old')).toEqual(['would tag it as a member', 'would tag it as a member']);
       expect((await world.view('new')).Reasons.join()).toContain(
-        'launch 3: frozen: this control plane only observes',
+        'launch 3 instances: frozen: this control plane only observes',
       );
       expect((await world.view('old')).Instances).toMatchObject(old.map(() => ({ Health: 'healthy' })));
       world.others.terminate(old[0] ?? '');
       await world.advance(120);
-      expect(await observed(world, 'old')).toContain('would launch 1');
+      expect(await observed(world, 'old')).toContain('would launch 1 instance');
       await expect(world.api('Group.Thaw', {})).rejects.toThrow('deploy it without observeOnly');
       expect(changes(world)).toEqual([]);
 
@@ -129,7 +129,7 @@ describe('a control plane that only observes', () => {
       await world.advance(120);
       fillQueue(world.cloud.sqs, 'jobs', 350);
       await world.advance(120);
-      expect(await observed(world, 'web')).toEqual(['would launch 2', 'would launch 4']);
+      expect(await observed(world, 'web')).toEqual(['would launch 2 instances', 'would launch 4 instances']);
       expect(await world.view('web')).toMatchObject({ Declared: 4, Instances: [] });
       expect(changes(world)).toEqual([]);
 

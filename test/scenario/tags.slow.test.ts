@@ -192,7 +192,7 @@ describe('Tags', () => {
       await world.advance(600);
       expect(tagCalls(world)).toEqual([]);
       expect(JSON.stringify((await world.view(ID)).State?.Problems)).toContain(
-        'holds back: update the tags of 2 instances',
+        'does not let Holdfast update the tags of 2 instances',
       );
       await world.advance(700);
       expect(tagsOf(world)).toEqual(Array(2).fill({ cost: '1' }));

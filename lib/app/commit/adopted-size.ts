@@ -23,7 +23,7 @@ export const withAdoptedSize = (runtime: Runtime, draft: Draft, adoption: Adopti
   const raised = atSize(runtime, draft, ownCattle);
   const to = sizeInForce(runtime, raised);
   const says = [
-    `Raising the size from ${from} to ${to}, as a scale would: this control plane launched ${ownCattle} instances for the group`,
+    `Raising the size from ${from} to ${to}, as a scale would: this control plane launched ${plural(ownCattle, 'instance')} for the group`,
   ];
   const size = mergeFindings([to > from ? { says } : draft.found.size, surplus(raised, adoption, to)]);
   return { ...(to > from ? raised : draft), found: { ...draft.found, size } };

@@ -1,6 +1,6 @@
 import type { EvacuationView } from '../../app/api-types.js';
 import { evacuationProgress } from '../../app/views/attention.js';
-import { operatorText } from '../../core/text/operator-text.js';
+import { withReadableTimes } from '../../core/text/readable-times.js';
 import { camelFields } from '../camel.js';
 import type { Command } from '../command.js';
 import { usage } from '../failure.js';
@@ -76,9 +76,10 @@ const evacuationText = (view: EvacuationView, isPretended: boolean): string => {
     : progress === 'done'
       ? 'done: no member of a watched group is in the zone'
       : progress;
-  return [head, ...[...lines, ...(end ? [end] : [])].map((line) => `  ${operatorText(oneLine(line))}`)].join(
-    '\n',
-  );
+  return [
+    head,
+    ...[...lines, ...(end ? [end] : [])].map((line) => `  ${withReadableTimes(oneLine(line))}`),
+  ].join('\n');
 };
 
 const groupLines = (group: EvacuationView['Groups'][number]): readonly string[] => {

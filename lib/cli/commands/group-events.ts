@@ -1,7 +1,7 @@
 import type { EventView } from '../../app/api-types.js';
 import { parseDuration } from '../../core/base/duration.js';
 import { mapInFlight } from '../../core/base/in-flight.js';
-import { operatorText } from '../../core/text/operator-text.js';
+import { withReadableTimes } from '../../core/text/readable-times.js';
 import { camelDocument } from '../camel.js';
 import type { Command, Context, Given } from '../command.js';
 import { usage } from '../failure.js';
@@ -114,7 +114,7 @@ function eventText(event: EventView, { paint, width }: Context, several: boolean
   const about = `${several ? `  ${Group}` : ''}${Instance === undefined ? '' : `  ${Instance}`}`;
   const who = By === undefined ? '' : `  by ${byText(By)}`;
   const head = `${paint('faint', timeText(Time))}  ${paint('heading', Event)}${about}${who}`;
-  return Reason === '' ? head : `${head}\n${hanging('    ', operatorText(Reason), width)}`;
+  return Reason === '' ? head : `${head}\n${hanging('    ', withReadableTimes(Reason), width)}`;
 }
 
 function limitOf(text: string): number {

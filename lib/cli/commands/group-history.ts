@@ -1,7 +1,7 @@
 import type { Result, RevisionView } from '../../app/api-types.js';
 import { stepView } from '../../app/views/problem-views.js';
 import { bootOutput } from '../../core/state/advice/step.js';
-import { operatorText } from '../../core/text/operator-text.js';
+import { withReadableTimes } from '../../core/text/readable-times.js';
 import { camelDocument } from '../camel.js';
 import type { Command, Context } from '../command.js';
 import { byText } from '../render/by.js';
@@ -61,7 +61,7 @@ async function failureTexts(
     const title = context.paint('bad', `Revision ${Revision} failed:`);
     return [
       title,
-      hanging('  ', operatorText(Cause), context.width),
+      hanging('  ', withReadableTimes(Cause), context.width),
       ...stepLines(steps, context.width),
     ].join('\n');
   });

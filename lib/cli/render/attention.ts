@@ -1,7 +1,7 @@
 import type { StateView } from '../../app/views/api-views.js';
 import type { AttentionEntry } from '../../app/views/fold-attention.js';
 import { firstOf } from '../../core/text/first-of.js';
-import { operatorText } from '../../core/text/operator-text.js';
+import { withReadableTimes } from '../../core/text/readable-times.js';
 import type { Context } from '../command.js';
 import type { Style } from './paint.js';
 import { stepLines } from './steps.js';
@@ -42,7 +42,7 @@ export function entryText(
           `${Diagnosis?.Resource === undefined ? '' : `${Diagnosis.Resource} in `}${firstOf(Groups, MOST_NAMED)}`,
         ]
       : []),
-    `${isShared && Group !== undefined ? `for example ${Group}: ` : ''}${operatorText(Cause)}`,
+    `${isShared && Group !== undefined ? `for example ${Group}: ` : ''}${withReadableTimes(Cause)}`,
     ...(Consequences.length === 0 ? [] : [`as a result: ${Consequences.join(', ')}`]),
   ];
   return [
@@ -80,7 +80,7 @@ export function progressText(
       const [{ Name, Since, WaitsFor, Cause = 'Holdfast is checking the group' }] = all;
       return [
         hanging('', `${firstOf(all.map(nameOf), MOST_NAMED)}: ${Name}${timePhrase('since', Since)}`, width),
-        hanging('  ', operatorText([serving(all), Cause, WaitsFor].filter(Boolean).join('; ')), width),
+        hanging('  ', withReadableTimes([serving(all), Cause, WaitsFor].filter(Boolean).join('; ')), width),
       ];
     })
     .join('\n');

@@ -11,7 +11,7 @@ export const shortLines = ({ Scaling }: GroupView): readonly string[] => {
   return [
     Forecast === undefined
       ? '  no forecast: the load is unknown'
-      : `  forecast ${Forecast.Instances} instances and ${Forecast.Reserve} in reserve at ${timeText(Forecast.At)} UTC${boot}`,
+      : `  forecast ${plural(Forecast.Instances, 'instance')} and ${Forecast.Reserve} in reserve at ${timeText(Forecast.At)} UTC${boot}`,
     ...(Forecast?.Cautious ? ['  cautious: less than a day of load is known, so the reserve is larger'] : []),
     ...(Pattern === undefined ? [] : patternLines(Pattern)),
     Minutes === 0
@@ -24,5 +24,5 @@ const patternLines = ({ Saving, NextGrowth }: NonNullable<ShortView['Pattern']>)
   `  follows the load's daily and weekly pattern, which saves ${Saving}% of the instance-hours`,
   NextGrowth === undefined
     ? '  no growth is planned'
-    : `  next planned growth at ${timeText(NextGrowth.At)} UTC, for an expected load of ${NextGrowth.Instances} instances`,
+    : `  next planned growth at ${timeText(NextGrowth.At)} UTC, for an expected load of ${plural(NextGrowth.Instances, 'instance')}`,
 ];

@@ -96,7 +96,7 @@ const stuckProblem = (rollout: Rollout, progress: RolloutProgress | undefined): 
   const waits = rollout.waitsFor || rollout.reason;
   return {
     name: 'rollout stuck',
-    why: `${progressText(rollout)}; waits: ${waits}${why === undefined || repeats(waits, why) ? '' : `; last attempt: ${why}`}`,
+    why: `${progressText(rollout)}; ${waits}${why === undefined || repeats(waits, why) ? '' : `; last attempt: ${why}`}`,
     cause: { kind: 'rollout-stuck', ...obstacle, ...unstarted, since },
   };
 };

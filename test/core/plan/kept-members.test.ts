@@ -29,7 +29,7 @@ describe('a member that has halted itself', () => {
     expect([launched(result), destroyed(result)]).toEqual([1, []]);
     expect(result.breaker.reason).toContain('i-2 and 1 more shut themselves down');
     expect(whys(plan({}, [...members, booting('i-4', 0, { standIn: 'usual' })]))).toMatch(
-      /launch 1: breaker: .* 1 at a time/,
+      /launch 1 instance: breaker: .* 1 at a time/,
     );
     expect(launched(plan({}, [...members, standIn('i-4')]))).toBe(1);
   });

@@ -139,7 +139,7 @@ describe('an instance that is still to be adopted', () => {
   it('holds back every action, says so, and triggers no immediate pass', () => {
     const result = plan({}, [A, B], { adopting: [instanceId('i-c')] });
     expect(result.actions).toEqual([]);
-    expect(whys(result)).toBe('launch 1: it waits for EC2 to show 1 instance that it adopts');
+    expect(whys(result)).toBe('launch 1 instance: it waits for EC2 to show 1 instance that it adopts');
     expect(result.lookAgainAt).toBeGreaterThan(NOON);
   });
 });
@@ -159,8 +159,8 @@ describe('a freeze', () => {
     ]) {
       const result = plan({ size: 5 }, broken, frozen);
       expect(result.actions).toEqual([]);
-      expect(whys(result)).toContain('destroy i-u: frozen: gala');
-      expect(whys(result)).toContain('launch 2: frozen: gala');
+      expect(whys(result)).toContain('terminate i-u: frozen: gala');
+      expect(whys(result)).toContain('launch 2 instances: frozen: gala');
       expect(result).toMatchObject({ divergence: 3, converged: false });
     }
     expect(plan({}, abc, { watch: 'destroying', freeze: { reason: 'gala', since } }).actions).toEqual([]);
@@ -177,7 +177,7 @@ describe('a freeze', () => {
       fleetFreeze: { reason: 'fleet', since },
       freeze: { reason: 'own', since, until: NOON - 1 },
     };
-    expect(whys(plan({ size: 2 }, [A], both))).toBe('launch 1: frozen: fleet');
+    expect(whys(plan({ size: 2 }, [A], both))).toBe('launch 1 instance: frozen: fleet');
   });
 
   it('without an end time plans no pass', () => {
@@ -283,7 +283,7 @@ describe('lookAgainAt', () => {
     const orders = [destroyOrder('i-c', { blocked: 'termination protection' })];
     const result = plan({ size: 2 }, abc, { orders });
     expect(result.lookAgainAt - NOON).toBe(MINUTE);
-    expect(result.reasons).toContain('not done: destroy i-c: termination protection (an operator is needed)');
+    expect(result.reasons).toContain('waiting to terminate i-c: termination protection');
   });
 
   it('is soon while a pet is shutting down, since its successor waits for the slot', () => {

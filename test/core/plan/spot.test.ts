@@ -134,7 +134,7 @@ describe('a group with Spot', () => {
     expect(bought(plan(declared, [], quota('spot'))).every((one) => one.includes('on-demand'))).toBe(true);
     const base = plan(declared, [], quota('on-demand'));
     expect(bought(base)).toEqual(['1 spot a', '1 spot b']);
-    expect(whys(base)).toContain('launch 2: no capacity anywhere: quota');
+    expect(whys(base)).toContain('launch 2 instances: no capacity anywhere: quota');
   });
 
   it('does not count an interruption before the first healthy check as a failed launch', () => {

@@ -84,7 +84,7 @@ describe('the revision that a rolling group launches', () => {
         reason: 'rollout',
         ends: {},
         work: { kind: 'launch', cause: 'missing', count: 1 },
-        what: 'launch 1',
+        what: 'launch 1 instance',
         why: 'the first instance of this revision is not verified yet',
       },
     ]);
@@ -148,7 +148,7 @@ describe('a rollout waits', () => {
     expect(pace([old('i-1'), old('i-2'), proving('i-3')])).toEqual({
       next: 'check',
       seconds: 1,
-      waitsFor: '1 new to become healthy',
+      waitsFor: 'waiting for 1 new instance to become healthy',
       until: NOON - 30 * SECOND + 15 * MINUTE,
     });
   });
@@ -169,14 +169,19 @@ describe('a rollout waits', () => {
     });
     const members = [old('i-1'), old('i-2'), old('i-3')];
     const waits = (ageMs: number) => pace(members, {}, { group: drain(ageMs) });
-    expect(waits(0)).toEqual({ next: 'wait', seconds: 2, waitsFor: '1 to be drained', until: NOON + MINUTE });
+    expect(waits(0)).toEqual({
+      next: 'wait',
+      seconds: 2,
+      waitsFor: 'waiting for 1 instance to be drained',
+      until: NOON + MINUTE,
+    });
     expect(waits(MINUTE).seconds).toBe(20);
     expect(waits(HOUR).seconds).toBe(30);
     const overdue = { orders: drain(HOUR).orders.map((order) => ({ ...order, deadline: NOON })) };
     expect(pace(members, {}, { group: overdue })).toEqual({
       next: 'wait',
       seconds: 5,
-      waitsFor: '1 to be drained',
+      waitsFor: 'waiting for 1 instance to be drained',
     });
   });
 
@@ -184,7 +189,7 @@ describe('a rollout waits', () => {
     const silent = fresh('i-3', { health: 'unknown', healthSince: NOON - HOUR });
     expect(pace([old('i-1'), old('i-2'), silent], { phase: 'canary' })).toMatchObject({
       seconds: 60,
-      waitsFor: 'i-3, whose health is unknown',
+      waitsFor: 'waiting for i-3, whose health is unknown',
     });
   });
 
@@ -213,13 +218,13 @@ describe('a rollout waits', () => {
     const ordered = { group: { orders: [launchOrder('o-1', { configHash: V2 })] } };
     expect(pace([old('i-1'), old('i-2')], {}, ordered)).toMatchObject({
       seconds: 5,
-      waitsFor: '1 being launched',
+      waitsFor: 'waiting for 1 instance being launched',
     });
     const going = shuttingDown('i-1', { configHash: V1, logicalId: 'a' });
     const pets = { declared: { pets: ['a', 'b'] } };
     expect(pace([going, old('i-2', { logicalId: 'b' })], {}, pets)).toMatchObject({
       seconds: 5,
-      waitsFor: '1 to be terminated, so that their places are free',
+      waitsFor: 'waiting for 1 instance to be terminated, because a pet never has two',
     });
   });
 
@@ -229,13 +234,19 @@ describe('a rollout waits', () => {
     expect(pace(three, {}, { observed: { window } })).toEqual({
       next: 'wait',
       seconds: 1200,
-      waitsFor: 'its maintenance window is closed',
+      waitsFor: 'on hold: its maintenance window is closed',
       until: NOON + 20 * MINUTE,
     });
     const alarms = { declared: { updating: { alarms: ['a'] } }, observed: { alarms: 'unreadable' as const } };
-    expect(pace(three, {}, alarms)).toMatchObject({ seconds: 60, waitsFor: 'its alarms cannot be read' });
+    expect(pace(three, {}, alarms)).toMatchObject({
+      seconds: 60,
+      waitsFor: 'on hold: its alarms cannot be read',
+    });
     const freeze = { reason: 'gala', since: NOON };
-    expect(pace(three, {}, { group: { freeze } })).toMatchObject({ seconds: 300, waitsFor: 'frozen: gala' });
+    expect(pace(three, {}, { group: { freeze } })).toMatchObject({
+      seconds: 300,
+      waitsFor: 'on hold: frozen: gala',
+    });
   });
 
   it('for the end of a bake, at most an hour at a time, or a minute while alarms are watched', () => {
@@ -244,7 +255,7 @@ describe('a rollout waits', () => {
     expect(pace(done, bake)).toEqual({
       next: 'wait',
       seconds: 3600,
-      waitsFor: 'the end of the bake',
+      waitsFor: 'waiting for the end of the bake',
       until: NOON + 3 * HOUR,
     });
     const watched = {
@@ -257,7 +268,7 @@ describe('a rollout waits', () => {
   it('for the budget to allow the next termination, without planning a pass each minute', () => {
     const plan = roll([old('i-1'), unknown('i-2', SECOND, { configHash: V2 }), fresh('i-3')]);
     expect(plan.pace).toEqual({ next: 'wait', seconds: 60 });
-    expect(plan.rollout?.waitsFor).toBe('destroy i-1: 1 would be healthy, fewer than 2');
+    expect(plan.rollout?.waitsFor).toBe('waiting to terminate i-1: 1 would be healthy, fewer than 2');
     expect(plan.undone).toEqual([]);
   });
 

@@ -4,10 +4,10 @@ import { rolloutState } from '../../../lib/core/state/rollout-state.js';
 import { groupOf, HOUR, NOON, revisionOf, rolloutOf } from '../../support/planner/planner-samples.js';
 
 it.each([
-  ['a member lags', /waits: its turn; last attempt: a member lags$/],
-  [undefined, /waits: its turn$/],
+  ['a member lags', /; waiting for its turn; last attempt: a member lags$/],
+  [undefined, /; waiting for its turn$/],
 ])('names the last attempt of a stuck rollout, if it has one: %s', (why, text) => {
-  const [group, rollout, now] = [groupOf(), rolloutOf({ waitsFor: 'its turn' }), NOON + 5 * HOUR];
+  const [group, rollout, now] = [groupOf(), rolloutOf({ waitsFor: 'waiting for its turn' }), NOON + 5 * HOUR];
   const progress = { ...rolloutProgress(group, rollout, revisionOf().spec, [], now), obstacle: { why } };
   expect(rolloutState(group, rollout, progress, now).rollout?.problem?.why).toMatch(text);
 });

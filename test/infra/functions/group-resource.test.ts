@@ -161,7 +161,7 @@ describe('a declared group', () => {
       properties: { Updating: { Bake: '30m' } },
     });
     const late = await update(slowly, { properties: { TimeoutSeconds: '600' } });
-    expect(late.Reason).toMatch(/^group "slow" is not converged after 10m: 2 of 2 done, waits for /);
+    expect(late.Reason).toMatch(/^group "slow" is not converged after 10m: 2 of 2 done, waiting for /);
     expect(invocations).toEqual(['first']);
     expect(await update(slowly)).toMatchObject({ Status: 'SUCCESS' });
     expect(invocations).toEqual(['first', 'first', 'next']);

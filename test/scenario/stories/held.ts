@@ -100,7 +100,7 @@ export const held = () =>
         await world.advance(420);
         const view = await world.view('web');
         expect(view.Breaker?.Reason).toMatch(
-          /^5 unhealthy, or gone within 10 minutes, more than 2 in a group of 10$/,
+          /^5 instances failed within 10 minutes; the limit is 2 in a group of 10$/,
         );
         expect(idsOf(world, 'web')).toEqual(expect.arrayContaining(victims));
         // What EC2 says is terminated is replaced, one at a time.

@@ -76,7 +76,7 @@ const isStalled = ({ properties, group, view, members, truth, now, isQuiet }: De
   const isExplained =
     view.Freeze !== undefined ||
     view.OpenOrders.length > 0 ||
-    view.Reasons.some((line) => line.startsWith('not done: '));
+    view.Reasons.some((line) => line.startsWith('waiting to '));
   if (!isQuiet || isExplained) return false;
   const standing = view.Instances.filter(({ Bucket }) => Bucket === 'standby').length;
   const inService = members.filter(({ id }) => truth.isAvailable(id)).length - standing;

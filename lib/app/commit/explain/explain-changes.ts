@@ -17,7 +17,9 @@ export const explainChanges = (commit: CommitEffects): readonly string[] => {
   return [
     adopted > 0 ? `Adopting ${plural(adopted, 'instance')}` : '',
     explainAdopted(members, revision),
-    foreign > 0 ? `${foreign} foreign instances carry Holdfast's tags: not counted, never touched` : '',
+    foreign > 0
+      ? `${plural(foreign, 'foreign instance carries', 'foreign instances carry')} Holdfast's tags: not counted, never touched`
+      : '',
     ...keys.rolling.map(
       (key) => `${outdated > 0 ? 'Rolls because of' : 'Changes new instances only:'} ${key}`,
     ),

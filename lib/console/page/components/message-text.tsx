@@ -1,4 +1,3 @@
-import { plainWords } from '../../../core/text/operator-text.js';
 import { momentText } from '../format/time.js';
 import { wordsOf } from '../format/words.js';
 import { now } from '../state/store.js';
@@ -6,7 +5,7 @@ import { now } from '../state/store.js';
 /** A message of the control plane. Instance ids do not wrap, and times are shown in the reader's time zone. */
 export const MessageText = ({ text }: { readonly text: string }) => (
   <>
-    {wordsOf(plainWords(text)).map(({ kind, word, at }) =>
+    {wordsOf(text).map(({ kind, word, at }) =>
       kind === 'text' ? (
         word
       ) : kind === 'id' ? (

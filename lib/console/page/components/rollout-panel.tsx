@@ -1,3 +1,4 @@
+import { repeats } from '../../../core/text/repeats.js';
 import type { GroupDetail, RolloutView } from '../../protocol.js';
 import type { Tone } from '../format/bucket.js';
 import { statusLook } from '../format/group-status.js';
@@ -62,9 +63,9 @@ export const RolloutPanel = ({ group }: { readonly group: GroupDetail }) => {
       ) : null}
       {rollout.changes === undefined ? null : <ChangeList changes={rollout.changes} />}
       {isOpen ? <RolloutSteps rollout={rollout} look={look} /> : null}
-      {waitsFor === undefined || isOver || group.waits?.some(({ why }) => why === waitsFor) ? null : (
+      {waitsFor === undefined || isOver || group.waits?.some(({ why }) => repeats(waitsFor, why)) ? null : (
         <p class="sentence">
-          <MessageText text={`waits: ${waitsFor}`} />
+          <MessageText text={waitsFor} />
           {until === undefined ? '' : ` (this wait ends ${untilText(until, now.value)} at the latest)`}
         </p>
       )}

@@ -26,7 +26,7 @@ describe.skipIf(!hasBrowser)('the page, after a commit', () => {
     const page = await show({
       state: progressing('rolling', 'revision 2: 0 of 1 done'),
       waits: [{ what: 'replace 1', why, until }],
-      rollout: rolloutOf({ waitsFor: why, until }),
+      rollout: rolloutOf({ waitsFor: `on hold: ${why}`, until }),
     });
     expect(await page.textContent('.band .why')).toContain(`${why} until`);
     await page.click('.band');

@@ -164,7 +164,7 @@ export const STORIES: Readonly<Record<string, { readonly scene: Scene; readonly 
             replaced: 4,
             batch: 0,
             reason: 'at the checkpoint of 50 %: 4 of 8 are replaced and healthy',
-            waitsFor: 'an approval',
+            waitsFor: 'waiting for an approval',
             steps: [
               { kind: 'canary', upTo: 1, state: 'done' },
               { kind: 'canary-bake', waitMs: 300_000, state: 'done' },
@@ -303,7 +303,7 @@ export const STORIES: Readonly<Record<string, { readonly scene: Scene; readonly 
               replaced: 170,
               total: 300,
               batch: 9,
-              waitsFor: '9 new instances to become healthy',
+              waitsFor: 'waiting for 9 new instances to become healthy',
               until: NOW + 95_000,
             }),
           },

@@ -44,7 +44,7 @@ describe('the breaker', () => {
 
   it('counts a failed member that has fallen silent from the plan that trips it, but does not trip for it', () => {
     const silent = unknown('i-s', SECOND, { sickSince: NOON - MINUTE });
-    expect(plan({ size: 3 }, [...ill(2), silent]).breaker.reason).toMatch(/^3 unhealthy/);
+    expect(plan({ size: 3 }, [...ill(2), silent]).breaker.reason).toMatch(/^3 instances failed/);
     expect(isOpen(3, [healthy('i-h'), ...ill(1), silent])).toBe(false);
   });
 
@@ -84,10 +84,10 @@ describe('the breaker', () => {
     });
     expect(result.breaker).toEqual({
       openSince: NOON - MINUTE,
-      reason: '3 unhealthy, or gone within 10 minutes, more than 2 in a group of 10',
+      reason: '3 instances failed within 10 minutes; the limit is 2 in a group of 10',
       size: 10,
     });
-    expect(result.reasons.join('\n')).toContain('breaker open: 3 unhealthy');
+    expect(result.reasons.join('\n')).toContain('breaker open: 3 instances failed');
   });
 
   it('counts instances that terminated unexpectedly in the last ten minutes, and no older ones', () => {
@@ -131,7 +131,7 @@ describe('the breaker', () => {
   it('holds repair back while open', () => {
     const result = plan({}, [healthy('i-1'), ...ill(2, HOUR)]);
     expect(result.actions).toMatchObject([{ kind: 'launch', count: 1, standIn: 'probe' }]);
-    expect(whys(result)).toMatch(/replace i-u0 .*breaker: 2 unhealthy/);
+    expect(whys(result)).toMatch(/replace i-u0 .*breaker: 2 instances failed/);
   });
 
   it('closes when the terminations have left its time window', () => {
@@ -158,7 +158,7 @@ describe('the breaker', () => {
     expect(plan({ size: 5 }, members, { orders: [launchOrder('o-1')] }).actions).toEqual([]);
     const result = plan({ size: 5 }, [...members, booting('i-n')]);
     expect(result.actions).toEqual([]);
-    expect(whys(result)).toMatch(/^launch 1: breaker: .*; 1 at a time$/);
+    expect(whys(result)).toMatch(/^launch 1 instance: breaker: .*; 1 at a time$/);
   });
 
   it('does not replace a member that is gone only because EC2 no longer lists it', () => {
@@ -210,7 +210,7 @@ describe('the breaker', () => {
     const overridden = plan({}, members, { breakerOverrideUntil: NOON + 1 });
     expect(destroyed(overridden)).toEqual(['i-u0', 'i-u1']);
     expect(overridden.breaker.openSince).toBe(NOON);
-    expect(overridden.reasons.join('\n')).toContain('breaker open, but overridden: 2 unhealthy');
+    expect(overridden.reasons.join('\n')).toContain('breaker open, but overridden: 2 instances failed');
     expect(plan({}, members, { breakerOverrideUntil: NOON }).actions).toMatchObject([
       { kind: 'launch', count: 1, standIn: 'probe' },
     ]);

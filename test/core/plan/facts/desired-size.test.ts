@@ -59,7 +59,7 @@ describe('a group that scales automatically', () => {
     expect(destroyed(plan({ size: 6 }, many(10)))).toHaveLength(4);
     const first = scaled({ size: 6 }, { min: 0, max: 9 }, many(10));
     expect(destroyed(first)).toHaveLength(1);
-    expect(whys(first)).toContain('destroy 3 more: it scales in step by step');
+    expect(whys(first)).toContain('terminate 3 more instances: it scales in step by step');
     const off = { min: 0, max: 0 };
     const share = { updating: { maxUnavailable: percent(10) } };
     expect(destroyed(scaled({ size: 100, ...share }, off, many(100)))).toHaveLength(10);

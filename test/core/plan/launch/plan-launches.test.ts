@@ -115,7 +115,7 @@ describe('launches', () => {
     ];
     const result = plan({ size: 2, pools: ZONES }, [], { noRoom });
     expect(result.actions).toEqual([]);
-    expect(whys(result)).toBe('launch 2: no capacity anywhere: no room in the last');
+    expect(whys(result)).toBe('launch 2 instances: no capacity anywhere: no room in the last');
     expect(result.lookAgainAt).toBe(NOON + 30 * SECOND);
     expect(result.divergence).toBe(2);
   });
@@ -124,7 +124,7 @@ describe('launches', () => {
     expect(where(plan({ size: 250 }, []))).toEqual(['100 @anywhere', '100 @anywhere', '50 @anywhere']);
     const result = plan({ size: 1234 }, []);
     expect(result.actions).toHaveLength(10);
-    expect(whys(result)).toBe('launch 234: at most 10 launch orders may be open');
+    expect(whys(result)).toBe('launch 234 instances: at most 10 launch orders may be open');
     const open = { orders: Array.from({ length: 9 }, (_, n) => launchOrder(`o-${n}`, { count: 100 })) };
     expect(plan({ size: 1234 }, [], open).actions).toHaveLength(1);
   });

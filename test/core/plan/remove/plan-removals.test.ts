@@ -101,7 +101,9 @@ describe('scale-in', () => {
     const all = [A, B].map((entry) => ({ ...entry, untagged: true }));
     expect(plan({ size: 1 }, all)).toMatchObject({ actions: [] });
     expect(destroyed(plan({ size: 0 }, [...all, C]))).toEqual(['i-c']);
-    expect(plan({ size: 0 }, all).undone).toMatchObject([{ kind: 'blocked', what: 'destroy 2 more' }]);
+    expect(plan({ size: 0 }, all).undone).toMatchObject([
+      { kind: 'blocked', what: 'terminate 2 more instances' },
+    ]);
   });
 
   it.each([
@@ -110,7 +112,7 @@ describe('scale-in', () => {
   ])('keeps a healthy member beside one that is %s and has lost its tags', (_, failed) => {
     const result = plan({ size: 1 }, [A, B, failed('i-x', MINUTE, { untagged: true })]);
     expect(destroyed(result)).toHaveLength(1);
-    expect(result.undone).toMatchObject([{ reason: 'tags', what: 'destroy 1 more' }]);
+    expect(result.undone).toMatchObject([{ reason: 'tags', what: 'terminate 1 more instance' }]);
   });
 
   it('counts members that are already leaving', () => {
@@ -123,7 +125,7 @@ describe('instances that a user names', () => {
     const first = plan({}, [A, B, C], named(A, B));
     expect(destroyed(first)).toEqual(['i-a']);
     expect(reasonsFor(first)).toEqual(['named by a user; 2 healthy, minimum available 2']);
-    expect(whys(first)).toBe('destroy i-b: 1 would be healthy, fewer than 2');
+    expect(whys(first)).toBe('terminate i-b: 1 would be healthy, fewer than 2');
     const ending = { ...A, state: 'shutting-down' as const, destroyedByUs: true };
     expect(launched(plan({}, [ending, B, C], named(B)))).toBe(1);
     const replaced = plan({}, [ending, B, C, booting('i-n')], named(B));
@@ -206,7 +208,7 @@ describe('surplus pets', () => {
     const result = plan(pets, others);
     expect(destroyed(result)).toEqual(['i-x']);
     expect(launched(result)).toBe(0);
-    expect(whys(result)).toContain('destroy i-y: 1 would be healthy, fewer than 2');
+    expect(whys(result)).toContain('terminate i-y: 1 would be healthy, fewer than 2');
   });
 
   it('are reduced to the healthy one when several share a slot', () => {

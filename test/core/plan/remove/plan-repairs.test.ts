@@ -247,6 +247,6 @@ describe('a Spot instance with an interruption notice', () => {
     const named = { destroying: [{ instance: A.id, reason: 'named' }] };
     const result = plan({}, [A, B, taken], named);
     expect(destroyed(result)).toEqual([]);
-    expect(whys(result)).toBe('destroy i-a: 1 would be healthy, fewer than 2');
+    expect(whys(result)).toBe('terminate i-a: 1 would be healthy, fewer than 2');
   });
 });

@@ -165,10 +165,7 @@ describe('a quorum with a member list', () => {
 
   it.each<[ClusterView, string]>([
     [{ kind: 'unreadable', reason: 'no answer' }, 'its member list cannot be read: no answer'],
-    [
-      { kind: 'lost', reason: 'no leader' },
-      'quorum is lost: no leader; recover it with holdfast flavor recover web',
-    ],
+    [{ kind: 'lost', reason: 'no leader' }, 'quorum is lost: no leader'],
   ])('terminates no member, not even an unhealthy one, when the view is %o', (view, why) => {
     const result = planned(view, members(unhealthy('i-3', 60 * MINUTE, { logicalId: 'c' })), naming('i-1'));
     expect(destroyed(result)).toEqual([]);
