@@ -76,16 +76,24 @@ optional_step() {
   record_result $((SECONDS - from)) 0 0 "$*"
 }
 
+# with_separator COMMAND…: sets $command to an npm command with exactly one `--`, so that vitest gets the arguments that are appended.
+# npm would pass a second `--` on, and vitest ignores what follows it.
+with_separator() {
+  command=("$@")
+  [[ " $* " == *' -- '* ]] || command+=(--)
+}
+
 # test_suite MOST COMMAND…: a suite of vitest, whose tests count one by one. Up to MOST files that fail are run once more, by themselves, when
 # all else has ended; what fails again has failed.
 test_suite() {
-  local most="$1" from=$SECONDS good bad
+  local most="$1" from=$SECONDS good bad command
   shift
   print_heading "$*"
-  run_vitest "$@" --
+  with_separator "$@"
+  run_vitest "${command[@]}"
   if [ "$bad" -gt 0 ] && node .ci/report.mjs failed "$report" "$most" >"$report.again"; then
     printf 'AGAIN: %d failed, and are run once more at the end\n' "$bad"
-    printf '%s\0' "$@" >"$report.command"
+    printf '%s\0' "${command[@]}" >"$report.command"
     printf '%s' "$PATH" >"$report.path"
     # These fail the whole run, so a retry of some files would hide them. A worker that dies is an unhandled error.
     bad="$(grep -c -m 1 -E 'the policies allow what no scenario uses|Vitest caught [0-9]+ unhandled error' "$log" || true)"
@@ -133,8 +141,8 @@ retry_failed_files() {
   local command files from=$SECONDS good bad
   mapfile -d '' command <"$1.command"
   mapfile -t files <"$1.again"
-  print_heading "again, by themselves: ${command[*]} -- ${files[*]}"
-  PATH="$(<"$1.path")" run_vitest "${command[@]}" -- "${files[@]}"
+  print_heading "again, by themselves: ${command[*]} ${files[*]}"
+  PATH="$(<"$1.path")" run_vitest "${command[@]}" "${files[@]}"
   [ "$bad" -eq 0 ] || printf 'FAILED: %s\n' "${command[*]}"
   record_result $((SECONDS - from)) "$good" "$bad" "again: ${command[*]}"
 }

@@ -87,7 +87,7 @@ if (hours !== undefined && !(hours > 0)) {
 const { traces } = values;
 const options = { ...(hours === undefined ? {} : { hours }), ...(traces === undefined ? {} : { traces }) };
 
-const BENCH_PAGE = new URL('../docs/internals/bench.md', import.meta.url);
+const BENCH_PAGE = new URL('./README.md', import.meta.url);
 const FIGURES_PAGE = new URL('../docs/reference/figures.md', import.meta.url);
 
 const publish = (report: Report): void => {
@@ -114,7 +114,7 @@ process.stdout.write(render(reports));
 const outdated = reports.filter(differsFromPage);
 for (const report of outdated) {
   process.stderr.write(
-    `\nthe counts of "${report.name}" differ from docs/internals/bench.md; if that is intended, run: npm run bench -- ${report.name} --write\n\n${countsOf(report)}`,
+    `\nthe counts of "${report.name}" differ from bench/README.md; if that is intended, run: npm run bench -- ${report.name} --write\n\n${countsOf(report)}`,
   );
 }
 process.exitCode = outdated.length > 0 || reports.some(({ figures }) => figures.some(isNewMiss)) ? 1 : 0;

@@ -4,7 +4,7 @@ import { withCounts, withQuotedRows } from '../../bench/published-counts.js';
 import { MAX_LAMBDA_BYTES } from '../../bin/build/build.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-const BENCH = read('docs/internals/bench.md');
+const BENCH = read('bench/README.md');
 
 const REPORT = {
   name: 'heal',

@@ -153,9 +153,10 @@ it.runIf(process.platform === 'linux').each(["'1 = 1' '1 = 2'", "'1 = 2' '1 = 1'
 );
 
 it.runIf(process.platform === 'linux').each([
-  ['passes', '', 0],
-  ['fails if another worker has died', "process.kill(process.pid, 'SIGKILL')", 1],
-])('a suite with a test that passes on its retry %s', (_, other, status) => {
+  ['passes', '', '', 0],
+  ['passes if its command has options for vitest', '', '-- --mode slow', 0],
+  ['fails if another worker has died', "process.kill(process.pid, 'SIGKILL')", '', 1],
+])('a suite with a test that passes on its retry %s', (_, other, options, status) => {
   const folder = testFolder();
   const write = (name: string, body: string) =>
     writeFileSync(join(folder, `${name}.test.js`), `import fs from 'node:fs'; it('a', () => { ${body} });`);
@@ -163,7 +164,7 @@ it.runIf(process.platform === 'linux').each([
   write('flaky', `if (!fs.existsSync(${mark})) { fs.writeFileSync(${mark}, ''); throw new Error('once'); }`);
   write('other', other);
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ scripts: { test: 'vitest run --globals' } }));
-  const suite = `env PATH="$PWD/node_modules/.bin:$PATH" npm -s --prefix '${folder}' test`;
+  const suite = `env PATH="$PWD/node_modules/.bin:$PATH" npm -s --prefix '${folder}' test ${options}`;
   const result = shellIn(ROOT)(`set -euo pipefail; . .ci/steps.sh; test_suite 1 ${suite}; finish`);
   expect(result).toMatchObject({ status, stdout: expect.stringContaining('AGAIN: 1 failed') });
 });

@@ -29,9 +29,10 @@ describe('CONTRIBUTING.md', () => {
     expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
-  it('lists every npm script', () => {
+  it('lists every npm script, of which there are at most 23', () => {
     const table = read('CONTRIBUTING.md').split('## Scripts')[1]?.split('\n## ')[0] ?? '';
     const scripts = Object.keys(JSON.parse(read('package.json')).scripts);
+    expect(scripts.length).toBeLessThanOrEqual(23);
     expect(scripts.filter((name) => !table.includes(`\`${name}\``))).toEqual([]);
   });
 
@@ -39,7 +40,7 @@ describe('CONTRIBUTING.md', () => {
     const checklists = read('CONTRIBUTING.md')
       .split(/^## /m)
       .filter((part) => part.startsWith('To '));
-    expect(checklists.length).toBeGreaterThan(15);
+    expect(checklists).toHaveLength(5);
     const without = checklists.filter((part) => !/\nTest it with `np[mx] .+`\.\s*$/.test(part));
     expect(without.map((part) => part.split('\n')[0])).toEqual([]);
   });

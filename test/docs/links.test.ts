@@ -17,6 +17,7 @@ const PAGES = [
   'CONTRIBUTING.md',
   'CHANGELOG.md',
   'SECURITY.md',
+  'bench/README.md',
   'lambdas/README.md',
   'test/README.md',
   'test/infrakit/README.md',

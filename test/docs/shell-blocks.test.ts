@@ -18,6 +18,8 @@ const RUN = new Set(['README.md: Try it']);
 const PAGES = [
   'README.md',
   'CONTRIBUTING.md',
+  'bench/README.md',
+  'test/README.md',
   ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md') && !ELSEWHERE.includes(basename(name)))
     .map((name) => `docs/${name}`),
@@ -89,7 +91,7 @@ const wrongWith = (line: string): string | undefined => {
   if (line === 'cp node_modules/holdfast/examples/process-plugin/* .') return undefined;
   // Run by `test/examples/encrypt-again.slow.test.ts`.
   if (line === 'bash node_modules/holdfast/examples/encrypt-again.sh NAME') return undefined;
-  // Run word for word by `npm run test:terraform`.
+  // Run word for word by `npm run test:moto -- --mode terraform`.
   if (
     /^(?:terraform (?:init|apply|destroy)\b|export TF_VAR_|cp node_modules\/holdfast\/examples\/terraform\/)/.test(
       line,
@@ -159,11 +161,11 @@ describe('the figures that pages repeat', () => {
 
   const FIGURES = read('docs/reference/figures.md');
   const MONITORING = read('docs/reference/monitoring.md');
-  const BENCH = read('docs/internals/bench.md');
+  const BENCH = read('bench/README.md');
   const pricesOf = (page: string): readonly string[] =>
     [...page.matchAll(/(?<!-->)\$\d+(?:\.\d+)?/g)].map(([price]) => price);
 
-  it('are the prices of docs/internals/bench.md and bench/prices.json', () => {
+  it('are the prices of bench/README.md and bench/prices.json', () => {
     const prices: readonly { usd?: number }[] = Object.values(JSON.parse(read('bench/prices.json')).prices);
     const listed = prices.flatMap(({ usd }) => (usd === undefined ? [] : [`$${usd.toFixed(2)}`]));
     const whole = [...BENCH.matchAll(/dollars a month \| (\$\d+\.\d\d)/g)].flatMap(

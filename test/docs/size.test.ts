@@ -6,12 +6,13 @@ import { sourceFiles } from '../architecture/source-files.js';
 const MAX_MANUAL = { pages: 47, words: 82_200 };
 /** Rarer limits belong in `docs/internals/protocol.md`. */
 const MAX_KNOWN_LIMITS = 30;
-const MAX_INTERNALS_WORDS = 55_000;
+const MAX_INTERNALS_WORDS = 38_000;
 /** All Markdown of the repository, so that moving a page out of `docs` gains nothing. */
 const MAX_MARKDOWN_WORDS = 160_000;
 const MAX_PAGES = 29;
 const MAX_PAGE_WORDS = 2_500;
 const MAX_README_WORDS = 1_000;
+const MAX_CONTRIBUTING_WORDS = 2_000;
 const MAX_CHANGELOG_WORDS = 4_000;
 
 const wordCount = (text: string): number => text.trim().split(/\s+/).length;
@@ -20,6 +21,7 @@ const withoutCodeBlocks = (text: string): string => text.replace(/^ *```.*\n[\s\
 
 it.each([
   ['README.md', MAX_README_WORDS],
+  ['CONTRIBUTING.md', MAX_CONTRIBUTING_WORDS],
   ['CHANGELOG.md', MAX_CHANGELOG_WORDS],
 ])('keeps %s within %d words', (name, most) => {
   const text = readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8');

@@ -11,7 +11,7 @@ const folder = new URL('../../examples/', import.meta.url);
 
 /** What the quickstart's groups become; their own documents roll and break them. */
 const AFTER_THE_QUICKSTART = ['rolling.json', 'broken.json'];
-/** Needs a Docker engine: `npm run test:docker`. */
+/** Needs a Docker engine: `npm run test:providers -- real/docker`. */
 const ON_DOCKER = 'etcd-docker.yaml';
 const files = readdirSync(folder).filter(
   (file) => /\.(?:json|yaml)$/.test(file) && !AFTER_THE_QUICKSTART.includes(file) && file !== ON_DOCKER,

@@ -1,5 +1,4 @@
-/** `npm run simulate`, and its aliases. */
-import { expandAlias } from './command/aliases.js';
+/** `npm run simulate`. */
 import { chooseMutants, chooseTask, chooseTasks, range } from './command/choose.js';
 import { type Options, parseOptions } from './command/options.js';
 import { playMutants } from './command/play-mutants.js';
@@ -38,7 +37,7 @@ const runMany = async (options: Options): Promise<readonly boolean[]> => {
 };
 
 try {
-  const options = parseOptions(expandAlias(process.argv.slice(2)));
+  const options = parseOptions(process.argv.slice(2));
   const task = await chooseTask(options);
   if (task && options.json) say(JSON.stringify(jsonOf(task), undefined, 2));
   else process.exitCode = (await (task ? runOne(task) : runMany(options))).includes(false) ? 1 : 0;

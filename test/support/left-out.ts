@@ -4,9 +4,9 @@ import { ROOT, sourceFiles } from '../architecture/source-files.js';
 
 /** These suites need root or other software. Each has its own config, and runs only by its script. */
 export const OPT_IN: Readonly<Record<string, string>> = {
-  'test/nodes': 'test:nodes, test:machines, test:migrations or test:kubernetes',
-  'test/providers/real': 'test:docker, test:vagrant, test:talk or test:azure',
-  'test/moto': 'test:aws or test:terraform',
+  'test/nodes': 'test:nodes',
+  'test/providers/real': 'test:providers',
+  'test/moto': 'test:moto',
   'test/console/page/browser': 'test:console',
   'test/package/install': 'test:package',
 };

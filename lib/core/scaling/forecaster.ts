@@ -12,9 +12,21 @@ import type { Points } from './read-points.js';
 import { wholeInstances } from './whole-instances.js';
 
 /*
- * Finds the size at which a load is short for a given share of minutes, in the steps that docs/internals/architecture.md explains.
- * It works on the square root
- * of the load, whose errors depend little on the load's level.
+ * Finds the size at which a load is short for a given share of minutes. It works on the square root of the load in instances, whose
+ * errors depend little on the load's level, and has the same constants for every load.
+ *
+ * 1. Forecast. The forecast is the newest point plus its weighted distances to five moving averages. Least squares over three days
+ *    finds the weights.
+ * 2. Reserve. A histogram records the reserve that would just have sufficed in each past minute. The forecaster takes the value that
+ *    only the allowed share of minutes exceeded. It measures against the rounded size, so small groups meet the share too.
+ * 3. Cap. The size exceeds 1.3 times the latest loads only if such a load has occurred often enough. Otherwise each burst would launch
+ *    instances that are ready when it is over.
+ * 4. Hysteresis. The size covers the highest forecast of three minutes, and ignores savings below three quarters of a typical error.
+ * 5. Feedback. Each short minute lowers the share that steps 2 and 3 use, and each other minute raises it.
+ * 6. Faulty points. An extreme point counts only once the next one confirms it, because a sudden fall may be an incomplete sum.
+ *
+ * The forecast looks ahead by the boot time of recent members, plus CloudWatch's delay, plus `Every`. Its state is about 1.5 KB for
+ * each source, and only a pass stores it. The three newest minutes are never stored, because CloudWatch may still change them.
  */
 
 export const DAY_MINUTES = 1_440;

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
-import { expandAlias } from './aliases.js';
 import { chooseMutants, chooseTask, chooseTasks } from './choose.js';
 import { parseOptions } from './options.js';
 import { commandOf, labelOf } from './task.js';
 
-const parse = (line: string) => parseOptions(expandAlias(line.split(' ')));
+const parse = (line: string) => parseOptions(line.split(' '));
 
 const chosen = async (line: string): Promise<readonly string[]> => {
   const options = parse(line);
@@ -15,11 +14,11 @@ const chosen = async (line: string): Promise<readonly string[]> => {
 
 it.each([
   ['--keys --from 7 --seeds 2', ['keys seed 7', 'keys seed 8']],
-  ['--alias=leader --seeds 1', ['leader seed 1', 'leader-data seed 1']],
-  ['--alias=leader --seed 3', ['leader seed 3']],
-  ['--alias=leader --seed 3 --data', ['leader-data seed 3']],
-  ['--alias=alarms termination.is.denied --seeds 1', ['alarms a termination is denied, seed 0']],
-  ['--alias=clusters etcd/root/roll/cut-off --every 2', ['clusters etcd/root/roll/cut-off/before']],
+  ['--leader --leader-data --seeds 1', ['leader seed 1', 'leader-data seed 1']],
+  ['--leader --seed 3', ['leader seed 3']],
+  ['--leader-data --seed 3', ['leader-data seed 3']],
+  ['--alarms termination.is.denied --seeds 1', ['alarms a termination is denied, seed 0']],
+  ['--clusters etcd/root/roll/cut-off --every 2', ['clusters etcd/root/roll/cut-off/before']],
 ])('chooses the stories of %s', async (line, stories) => {
   expect(await chosen(line)).toEqual(stories);
 });
@@ -34,13 +33,13 @@ it.each([
   await expect(chosen(line)).rejects.toThrow(message);
 });
 
-it('runs the mutants of every simulation, or those of an alias', () => {
+it('runs the mutants of every simulation, or those of the chosen one', () => {
   const modesOf = (line: string) => [...new Set(chooseMutants(parse(line)).map(({ mode }) => mode))];
   expect(modesOf('--only-mutants')).toEqual(
     expect.arrayContaining(['keys', 'leader-data', 'alarms', 'last-copy']),
   );
-  expect(modesOf('--alias=plugins')).toEqual(['plugins']);
-  expect(modesOf('--alias=plugins --no-mutants')).toEqual([]);
+  expect(modesOf('--plugins --mutants')).toEqual(['plugins']);
+  expect(modesOf('--plugins')).toEqual([]);
 });
 
 it('prints a command that chooses the same story again', async () => {

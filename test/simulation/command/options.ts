@@ -44,7 +44,6 @@ export const parseOptions = (args: readonly string[]): Options => {
     .option('--mutant <name>', "play it against this mutant; by default the mutant's own story")
     .optionsGroup('Mutants:')
     .option('--mutants', 'run the mutants after the stories')
-    .option('--no-mutants', 'undo --mutants')
     .option(
       '--only-mutants',
       'run only mutants, by default of all simulations; patterns are parts of their names',

@@ -81,7 +81,7 @@ export const playMutants = async (
   say(`${mutants.length - missed.size} of ${mutants.length} mutants were noticed`);
   if (!seeds && searchable.length > 0)
     say(
-      `to find new stories: npm run simulate:mutants -- --search ${searchable.map(({ name }) => quoted(name)).join(' ')}`,
+      `to find new stories: npm run simulate -- --only-mutants --search ${searchable.map(({ name }) => quoted(name)).join(' ')}`,
     );
   return missed.size === 0;
 };

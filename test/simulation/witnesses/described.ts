@@ -10,7 +10,7 @@ import type { Truth } from './truth.js';
 
 /** How often the witnesses ask for the description of each group. */
 export const DESCRIBE_MS = 30_000;
-/** In a calm world, the control plane knows a change and has acted on it after this time (docs/internals/simulation.md#outcomes). */
+/** In a calm world, the control plane knows a change and has acted on it after this time (test/README.md#outcomes). */
 export const NOTICED_MS = 180_000;
 
 /** One watched group at one moment: what `describe` says, beside what is true. */

@@ -12,6 +12,27 @@ import { leastStepOf } from './noise.js';
 import { type Plan, planSteps } from './plan-steps.js';
 import { WEEK_DAYS } from './recurs.js';
 
+/*
+ * Learns the daily and weekly pattern of a load. For a smooth load, the last points say nearly as much as earlier days do. So a pattern
+ * contains only steps, which are sudden large changes of the load. A pattern never lowers the size by the clock, so a wrong prediction
+ * costs only the instances of one step for some minutes.
+ *
+ * 1. Recurrence. A step is expected if it came within ten minutes of this time on two of the last three days, or on this weekday in two
+ *    of three weeks. Three misses in a row end that.
+ * 2. Plan. The earliest of the last seven occurrences gives the time, and the second highest gives the height.
+ * 3. Follower. A second forecaster uses the plan as its lower bound, so its reserve covers only what the plan does not. It aims at four
+ *    fifths of `Short`, which leaves room for days on which the pattern fails.
+ * 4. Trial. Both forecasters replay the history, each hour with a plan from the earlier hours only. The pattern is used once it saves 3%
+ *    of the instance-hours without too many short minutes, and is dropped below 1%.
+ * 5. Clock change. A group does not know its users' time zone. If the load matches the last week only when it is shifted by an hour,
+ *    steps are planned at both times. After a day of that, the history is shifted.
+ *
+ * A profile has 22 days of load, in an item of up to 90 KB that only a pass reads. The sweep reads the outlook in the status, which has
+ * the next three hours of the plan. A pass fills the gaps of a profile from CloudWatch, which stores points of one minute for 15 days
+ * (API Reference, GetMetricData). So a profile needs no fence, and a lost one is learned again. The plain forecaster keeps learning, and
+ * decides whenever there is no current plan.
+ */
+
 /** The past of one load source, and a trial of its pattern. It is too large for the group's item. */
 export interface Profile {
   readonly history: History;
