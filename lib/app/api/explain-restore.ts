@@ -18,7 +18,7 @@ interface PlanFacts {
 
 /** The lines that a user confirms: the data that returns, the data that is left behind, and the software that will open it. */
 export const restorePlan = (chosen: ChosenRestore, facts: PlanFacts): readonly string[] => {
-  const { slot, sources, replaced, unchanged } = chosen;
+  const { slot, sources, replaced, unchanged, lacking } = chosen;
   const { record, revision, members, now } = facts;
   const open = restoreOf(record, slot);
   if (sources.length === 0)
@@ -32,6 +32,7 @@ export const restorePlan = (chosen: ChosenRestore, facts: PlanFacts): readonly s
   return [
     ...sources.map((source) => sourceLine(source, chosen)),
     ...unchanged.map(({ name }) => `The volume "${name}" keeps its present data`),
+    ...lacking.map((name) => `${slot} has no volume "${name}", and gets a new one without restored data`),
     replaced.length > 0 &&
       `The present data stays on ${replaced.map(({ id }) => id).join(', ')}, billed until you delete ${replaced.length === 1 ? 'it' : 'them'}`,
     open && `This replaces the open restore from ${open.parts.map(({ from }) => from).join(', ')}`,

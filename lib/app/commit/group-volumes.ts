@@ -1,6 +1,6 @@
 import type { VolumeDescription } from '../../core/volumes/volume.js';
 import type { Runtime } from '../runtime.js';
-import { petVolumeBeside } from '../views/volume-roles.js';
+import { petVolumes } from '../views/volume-roles.js';
 import type { Adoption } from './adoption.js';
 import type { Draft } from './draft-revision.js';
 import { isOfAnother } from './explain/explain-namesakes.js';
@@ -9,7 +9,7 @@ import { isOfAnother } from './explain/explain-namesakes.js';
 export interface GroupVolumes {
   /** The volumes of this control plane, or of none. */
   readonly ours: readonly VolumeDescription[];
-  /** `ours`, without copies and the volumes that a restore has replaced. */
+  /** `ours`, without copies and the volumes that a restore has replaced or left unused. */
   readonly kept: readonly VolumeDescription[];
   /** The volumes of other control planes. */
   readonly theirs: readonly VolumeDescription[];
@@ -31,7 +31,7 @@ export const readGroupVolumes = async (
   const ours = tagged.filter((it) => !isOfAnother(it, stack));
   return {
     ours,
-    kept: ours.filter((it) => petVolumeBeside(it, ours, record?.volumes ?? []) === undefined),
+    kept: petVolumes(ours, record?.volumes),
     theirs: tagged.filter((it) => isOfAnother(it, stack)),
   };
 };

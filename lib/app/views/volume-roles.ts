@@ -4,13 +4,13 @@ import type { VolumeId } from '../../core/base/ids.js';
 import { logicalId } from '../../core/base/ids.js';
 import type { GroupRecord } from '../../core/group/group-record.js';
 import { ORDER_TAG } from '../../core/member/tags.js';
-import { highestClaims, rankOf } from '../../core/volumes/pet-restore.js';
+import { highestClaims, isPendingVolume, rankOf } from '../../core/volumes/pet-restore.js';
 import { claimsOf, type VolumeDescription, type VolumeRecord } from '../../core/volumes/volume.js';
 import type { VolumeView } from '../api-types.js';
 import { placeOfVolume } from './volume-views.js';
 
 /** The pet's volume in this one's place, by record or else by rank; `undefined` unless that is another. @param all the volumes of its group. */
-export const petVolumeBeside = (
+const petVolumeBeside = (
   volume: VolumeDescription,
   all: readonly VolumeDescription[],
   recorded: readonly VolumeRecord[],
@@ -22,24 +22,35 @@ export const petVolumeBeside = (
   return highest !== undefined && rankOf(highest) > rankOf(volume) ? highest.id : undefined;
 };
 
-/** A volume's role for its pet. A volume that a restore has created in vain counts as replaced. */
+/** A restore has created the volume, and has not put it on record. */
+const isNeverRestored = (volume: VolumeDescription, recorded: readonly VolumeRecord[]): boolean =>
+  isPendingVolume(volume) && !recorded.some(({ id }) => id === volume.id);
+
+/** A group's volumes without copies, those that a restore has replaced, and those that it has not put in service. */
+export const petVolumes = (
+  all: readonly VolumeDescription[],
+  recorded: readonly VolumeRecord[] = [],
+): readonly VolumeDescription[] =>
+  all.filter((it) => petVolumeBeside(it, all, recorded) === undefined && !isNeverRestored(it, recorded));
+
+/** A volume's role for its pet. A volume that a restore has created in vain counts as replaced if the pet has another. */
 export const roleView = (
   volume: VolumeDescription,
   all: readonly VolumeDescription[],
   { volumes = [], restores = [] }: Pick<GroupRecord, 'volumes' | 'restores'>,
-): Pick<VolumeView, 'CopyOf' | 'ReplacedBy' | 'IsNext' | 'Restoring'> => {
+): Pick<VolumeView, 'CopyOf' | 'ReplacedBy' | 'IsNext' | 'Restoring' | 'Unfinished'> => {
   const { id, tags } = volume;
   const parts = restores.flatMap((it) => it.parts);
   if (parts.some((it) => ('volume' in it ? it.volume === id : it.token === tags[ORDER_TAG])))
     return { Restoring: true };
   const other = petVolumeBeside(volume, all, volumes);
-  if (other === undefined) return {};
+  if (other === undefined) return isNeverRestored(volume, volumes) ? { Unfinished: true } : {};
   const rank = rankOf(all.find((it) => it.id === other) ?? volume);
   const isRestored = rank !== rankOf(volume) || volumes.some((it) => it.id === other && it.unranked);
   const { slot, name } = placeOfVolume(volume);
   const rest = claimsOf(all, logicalId(slot), name).filter((it) => it.id !== other);
   return {
     ...(isRestored ? { ReplacedBy: other } : { CopyOf: other }),
-    ...(highestClaims(rest).includes(volume) && { IsNext: true }),
+    ...(highestClaims(rest).includes(volume) && !isPendingVolume(volume) && { IsNext: true }),
   };
 };

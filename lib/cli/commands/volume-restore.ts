@@ -106,7 +106,10 @@ const requireExchanged = async (
 ): Promise<void> => {
   const { Volumes } = await target.call('Volume.List', { ID });
   const own = Volumes.filter(
-    (it) => it.LogicalID === Pet && !(it.ReplacedBy ?? it.CopyOf) && ![...Replaces, ...Lost].includes(it.ID),
+    (it) =>
+      it.LogicalID === Pet &&
+      !(it.ReplacedBy ?? it.CopyOf ?? it.Unfinished) &&
+      ![...Replaces, ...Lost].includes(it.ID),
   );
   if (Names.every((name) => own.some(({ Name }) => Name === name))) return;
   const { Events } = await target.call('Group.Events', { ID });

@@ -52,6 +52,7 @@ export const volumeListText = (
         ? []
         : [`has the tags of ${volume.CopyOf}, which is on record; this copy is not used`]),
       ...(volume.ReplacedBy === undefined ? [] : [`its pet has ${volume.ReplacedBy} instead`]),
+      ...(volume.Unfinished ? ['it is left from a restore that has not finished'] : []),
       ...(volume.Delete === undefined ? [] : [volume.Delete]),
     ],
   }));

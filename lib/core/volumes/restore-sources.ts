@@ -8,7 +8,7 @@ import { LOGICAL_ID_TAG, RESTORED_TAG, VOLUME_TAG } from '../member/tags.js';
 import type { Revision } from '../spec/group-spec.js';
 import { poolsForSlot } from '../spec/pools.js';
 import { EC2_MAX_TAGS, isAwsKey } from '../tags/tag-limits.js';
-import { highestClaims } from './pet-restore.js';
+import { highestClaims, isPendingVolume, unfinishedRestore } from './pet-restore.js';
 import { type SnapshotDescription, type SnapshotSet, snapshotSets } from './snapshots.js';
 import { claimsOf, type DeclaredVolume, type VolumeDescription, type VolumeRecord } from './volume.js';
 
@@ -48,6 +48,8 @@ export interface ChosenRestore {
   readonly lost: readonly PetVolume[];
   /** The pet's volumes that keep their data. */
   readonly unchanged: readonly PetVolume[];
+  /** The names for which the pet has neither a volume nor a source. */
+  readonly lacking: readonly string[];
 }
 
 const refuse = (why: string): never => {
@@ -63,13 +65,17 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
     wish.pet ?? (owner || refuse(`${wish.from[0]} has no tag ${LOGICAL_ID_TAG}: give --pet`)),
   );
   const own = volumesOfPet(slot, facts);
-  const sources = named.filter(({ id }) => !own.some((it) => it.id === id));
-  const isReplaced = ({ name }: PetVolume) => sources.some(({ declared }) => declared.name === name);
+  // Where the tags cannot choose, the user's naming of a volume puts it on record.
+  const isUnfinished = unfinishedRestore({ volumes: facts.recorded }, facts.revision, facts.kept, slot);
+  const settled = own.filter(({ id }) => !isUnfinished || facts.recorded.some((it) => it.id === id));
+  const sources = named.filter(({ id }) => !settled.some((it) => it.id === id));
+  const isNamed = ({ name }: PetVolume) => sources.some(({ declared }) => declared.name === name);
+  const leaving = own.filter((it) => isNamed(it) && !sources.some(({ id }) => id === it.id));
   // A stale read omits a new volume.
   const isLost = ({ id, name }: PetVolume) =>
     !claimsOf(facts.kept, slot, name).some((it) => it.id === id) &&
     !facts.recorded.some((it) => it.id === id && facts.now < it.at + OLDEST_READ_MS);
-  const unchanged = own.filter((it) => !isReplaced(it));
+  const unchanged = own.filter((it) => !isNamed(it));
   const zone =
     wish.zone ??
     named.flatMap((it) => ('volume' in it ? it.volume.zone : []))[0] ??
@@ -82,12 +88,12 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
     refuse(
       `the volume "${apart.name}" would stay in ${apart.zone}, apart from those in ${zone}: name a snapshot of it too`,
     );
-  const lacking = facts.revision.volumes?.find(
-    ({ name }) => !named.some(({ declared }) => declared.name === name),
-  );
-  if (lacking !== undefined && sources.length > 0 && !wish.only)
+  const unnamed = (facts.revision.volumes ?? [])
+    .map(({ name }) => name)
+    .filter((name) => !named.some(({ declared }) => declared.name === name));
+  if (unnamed.length > 0 && sources.length > 0 && !wish.only)
     refuse(
-      `no source is named for the volume "${lacking.name}": name one, or give --only to leave it as it is`,
+      `no source is named for the volume "${unnamed[0]}": name one, or give --only to leave it as it is`,
     );
   const [home] = isIpv4(slot) ? poolsForSlot(slot, facts.revision) : [];
   if (home?.cidr !== undefined && home.zone !== undefined && home.zone !== zone)
@@ -96,9 +102,12 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
     slot,
     zone,
     sources: sources.map((it) => ('volume' in it ? it : grown(it, own, facts))),
-    replaced: own.filter((it) => isReplaced(it) && !isLost(it)),
-    lost: own.filter((it) => isReplaced(it) && isLost(it)),
+    replaced: leaving.filter((it) => !isLost(it)),
+    lost: leaving.filter(isLost),
     unchanged,
+    lacking: unnamed.filter(
+      (name) => !own.some((it) => it.name === name) && claimsOf(facts.kept, slot, name).length === 0,
+    ),
   };
 };
 
@@ -106,7 +115,7 @@ export const chooseRestore = (wish: RestoreWish, facts: RestoreFacts): ChosenRes
 const volumesOfPet = (slot: LogicalId, { revision, recorded, kept }: RestoreFacts): readonly PetVolume[] =>
   (revision.volumes ?? []).flatMap(({ name }) => {
     const [only, tie] = highestClaims(claimsOf(kept, slot, name));
-    const adopted = only !== undefined && tie === undefined ? { id: only.id, name, zone: only.zone } : [];
+    const adopted = only && !tie && !isPendingVolume(only) ? { id: only.id, name, zone: only.zone } : [];
     return recorded.find((it) => it.slot === slot && it.name === name) ?? adopted;
   });
 

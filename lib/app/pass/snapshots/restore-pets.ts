@@ -5,7 +5,14 @@ import { NO_BACKOFF } from '../../../core/group/group-record.js';
 import { isPresent, OLDEST_READ_MS } from '../../../core/member/instance.js';
 import { ORDER_TAG, RESTORED_TAG } from '../../../core/member/tags.js';
 import { freeLetters } from '../../../core/volumes/device-letters.js';
-import { type PetRestore, type RestorePart, rankAbove, rankOf } from '../../../core/volumes/pet-restore.js';
+import {
+  isPendingVolume,
+  type PetRestore,
+  type RestorePart,
+  rankAbove,
+  rankOf,
+  rankTag,
+} from '../../../core/volumes/pet-restore.js';
 import { claimsOf, type VolumeDescription, type VolumeRecord } from '../../../core/volumes/volume.js';
 import { hasTimeFor, type PassState, publishEvent, saveGroup } from '../pass-state.js';
 
@@ -157,11 +164,17 @@ const rankVolumes = async (state: PassState): Promise<void> => {
     const ids = own.map(({ id }) => id);
     const { kind } = await state.runtime.instances.changeTags(ids, {
       kind: 'set',
-      tags: { [RESTORED_TAG]: String(rank) },
+      tags: {
+        [RESTORED_TAG]: rankTag(
+          rank,
+          own.map(({ name }) => name),
+        ),
+      },
     });
     // The return to volumes whose successors were never tagged needs no tag, so it works while EC2 refuses tags.
     const isAbove = claims.every(
-      ({ seen, namesakes }) => seen && namesakes.every((it) => rankOf(it) < rankOf(seen)),
+      ({ seen, namesakes }) =>
+        seen && !isPendingVolume(seen) && namesakes.every((it) => rankOf(it) < rankOf(seen)),
     );
     if (kind !== 'done' && !(kind === 'refused' && isAbove)) continue;
     const volumes = state.group.volumes?.map((it) =>

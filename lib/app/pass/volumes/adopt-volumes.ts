@@ -1,0 +1,90 @@
+import type { LogicalId } from '../../../core/base/ids.js';
+import { groupEvent } from '../../../core/group/group-event.js';
+import {
+  highestClaims,
+  isPendingVolume,
+  restoreOf,
+  unfinishedRestore,
+} from '../../../core/volumes/pet-restore.js';
+import { isSeed } from '../../../core/volumes/restore.js';
+import { companionVolumes, type SnapshotDescription } from '../../../core/volumes/snapshots.js';
+import { claimsOf, isTaggedBlank, type VolumeRecord } from '../../../core/volumes/volume.js';
+import { publishEvents } from '../../publish-events.js';
+import { type PassState, saveGroup } from '../pass-state.js';
+import { unlessCallFails } from '../unless-call-fails.js';
+import { fallbackVolumes } from './fallback-volumes.js';
+import { blankMarks, recordOf } from './volume-records.js';
+
+/** Adopts the volumes whose tags name a declared pet that has none on record, as after the loss of the table. */
+export const adoptTagged = async (state: PassState): Promise<void> => {
+  const { group, revision, volumes: seen = [], runtime } = state;
+  const { allocation } = revision.spec;
+  if (allocation.kind === 'size') return;
+  const needed = [...(revision.volumes ?? []), ...(await fallbackVolumes(state))];
+  const names = [...new Set(needed.map(({ name }) => name))];
+  const pets = allocation.logicalIds
+    .filter((slot) => !restoreOf(group, slot) && !unfinishedRestore(group, revision, seen, slot))
+    .map((slot) => ({ slot, ...claimedBy(state, slot, names) }))
+    .filter(({ claimed }) => claimed.length > 0);
+  const doubtful = pets.filter(({ lacking }) => lacking.length > 0).map(({ slot }) => slot);
+  const snapshots = doubtful.length === 0 ? [] : await snapshotsOf(state, doubtful);
+  const volumes = [...(group.volumes ?? [])];
+  const soFar = { ...state, group: { ...group, volumes } };
+  const found: VolumeRecord[] = [];
+  for (const { slot, claimed, lacking } of pets) {
+    if (snapshots === undefined && lacking.length > 0) continue;
+    const before = volumes.length;
+    for (const { name, volume } of claimed)
+      volumes.push({
+        ...recordOf(soFar, slot, name, volume),
+        ...(isSeed(revision, name, volume.snapshot) && { restored: true }),
+        ...(isTaggedBlank(volume) && blankMarks(state)),
+      });
+    found.push(...volumes.slice(before));
+    // On record, a volume that is gone blocks its pet. Otherwise an empty one would be created beside the others.
+    const own = claimed.map(({ volume }) => volume);
+    for (const { name, at, ...volume } of companionVolumes(snapshots ?? [], slot, own))
+      if (lacking.includes(name)) volumes.push({ ...recordOf(soFar, slot, name, volume), at });
+  }
+  if (found.length === 0) return;
+  await saveGroup(state, { volumes }, true);
+  const now = runtime.clock.now();
+  await publishEvents(
+    runtime,
+    found.map(({ id, slot, name }) =>
+      groupEvent(now, 'volume.adopted', group.id, `${id} is volume "${name}" of ${slot}`, { what: id }),
+    ),
+  );
+};
+
+/** The volumes that a pet can adopt, and the names that it may have lost together with its records. A cluster refills an empty volume. */
+const claimedBy = (
+  { group, revision, volumes: seen = [] }: PassState,
+  slot: LogicalId,
+  names: readonly string[],
+) => {
+  const known = [...(group.volumes ?? []), ...(group.volumeOrders ?? [])].filter((it) => it.slot === slot);
+  const claims = names
+    .filter((name) => !known.some((it) => it.name === name))
+    .map((name) => ({ name, highest: highestClaims(claimsOf(seen, slot, name)) }));
+  const mayHaveLost = known.length === 0 && revision.quorum === undefined;
+  return {
+    // A stale read may show a volume as `creating` that EC2 has deleted since.
+    claimed: claims.flatMap(({ name, highest: [volume, tie] }) =>
+      !volume || tie || volume.state === 'creating' || isPendingVolume(volume) ? [] : { name, volume },
+    ),
+    lacking: claims.flatMap(({ name, highest }) => (mayHaveLost && highest.length === 0 ? name : [])),
+  };
+};
+
+/** @returns `undefined` if a later pass has to ask again. A denial may last for ever, so it counts as no snapshots. */
+const snapshotsOf = async (
+  state: PassState,
+  slots: readonly LogicalId[],
+): Promise<readonly SnapshotDescription[] | undefined> => {
+  const { snapshots, failures } = state.runtime;
+  const listing = snapshots
+    .ofSets(state.group.id, { slots })
+    .catch((error: unknown) => (failures.callOf(error)?.kind === 'denied' ? [] : Promise.reject(error)));
+  return unlessCallFails(state, listing);
+};

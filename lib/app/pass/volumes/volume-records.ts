@@ -1,0 +1,21 @@
+/** The records of the volumes that a pass creates or adopts. */
+
+import { freeLetters } from '../../../core/volumes/device-letters.js';
+import type { VolumeDescription, VolumeRecord } from '../../../core/volumes/volume.js';
+import type { PassState } from '../pass-state.js';
+
+export const blankMarks = ({ revision }: PassState): Pick<VolumeRecord, 'blank' | 'neverAttached'> => ({
+  blank: true,
+  ...(revision.quorum && { neverAttached: true }),
+});
+
+export const recordOf = (
+  { group, revision, runtime }: PassState,
+  slot: VolumeRecord['slot'],
+  name: string,
+  { id, zone }: Pick<VolumeDescription, 'id' | 'zone'>,
+): VolumeRecord => {
+  const own = (group.volumes ?? []).filter((volume) => volume.slot === slot);
+  const [letter = 'p'] = freeLetters(own, revision.volumes ?? []);
+  return { id, slot, name, zone, letter, at: runtime.clock.now() };
+};
