@@ -1,6 +1,7 @@
 import { describe, expect } from 'vitest';
 import { holdfast } from '../advice/operator.js';
 import { COMMANDS } from '../support/cluster-commands.js';
+import { failHosts } from '../support/cluster-faults.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { idsOf } from '../support/scenario/scenario-clusters.js';
 import { PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
@@ -13,12 +14,12 @@ const story = (title: string, play: (world: World) => Promise<void>) =>
   scenario(title, play, { models: true, alone: true });
 
 /** Stops the servers of three members of five. @returns the two survivors. */
-const loseQuorum = async (world: World) => {
+const loseQuorum = async (world: World, stop = (id: string) => world.software().setDisk(id, 'read-only')) => {
   const addresses = [...PET_ADDRESSES.slice(0, 3), '10.0.1.60', '10.0.1.61'];
   await world.commit(pets(ID, addresses, { plugin: 'cluster', flavor: { ...COMMANDS, Recover: 'recover' } }));
   await world.settle(ID, 3_600);
   const [one = '', two = '', ...others] = idsOf(world, ID);
-  for (const id of others) world.software().setDisk(id, 'read-only');
+  for (const id of others) stop(id);
   await world.advance(240);
   return [one, two] as const;
 };
@@ -97,6 +98,27 @@ describe('a recovery', () => {
     await world.api('Flavor.Recover', request(one));
     world.others.stop(one);
     await world.advance(180);
+    slowRecoveries(world, 1);
+    expect((await recover(world, two)).exitCode).toBe(0);
+  });
+
+  story("names the stop of its survivor's failed host, in the refusal and in status", async (world) => {
+    const [one, two] = await loseQuorum(world, (id) => void world.others.terminate(id));
+    slowRecoveries(world, 3_000);
+    await world.api('Flavor.Recover', request(one));
+    const status = async () => (await holdfast(world, 'status')).out;
+    await world.advance(120);
+    expect(await status()).not.toContain(`stop ${one}`);
+
+    failHosts(world, [one]);
+    await world.advance(600);
+    const { exitCode, err } = await recover(world, two);
+    expect([exitCode, err.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining('stop that instance')]);
+    expect(await status()).toMatch(new RegExp(`stop ${one} [^]*flavor recover`));
+
+    world.others.stop(one);
+    await world.advance(180);
+    expect(await status()).not.toContain(`stop ${one}`);
     slowRecoveries(world, 1);
     expect((await recover(world, two)).exitCode).toBe(0);
   });

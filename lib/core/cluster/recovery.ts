@@ -1,6 +1,7 @@
 import type { InstanceId, Instant } from '../base/ids.js';
 import type { InstanceRecord } from '../member/instance.js';
 import type { ClusterView } from './cluster.js';
+import type { Refounding } from './identity.js';
 
 /** How a lost quorum is recovered: by `flavor recover`, by that once the document has a `Recover` command, or by hand. */
 export type Recovery = 'guided' | 'needs-command' | 'manual';
@@ -17,6 +18,8 @@ export interface ClusterTraits {
   /** Set for a sharded store. `moving`: the instances that may be moving their data away. */
   readonly shards?: { readonly moving: readonly string[] };
   readonly restoring?: RestoringMember;
+  /** This member has become silent during its recovery or restore. No other member may begin one until it answers or is stopped. */
+  readonly silentRestorer?: InstanceId;
 }
 
 /** The cluster is down while a restore or recovery runs on this member, until this time at the latest. */
@@ -49,6 +52,16 @@ export const restoringMember = (
     .map(({ id }) => ({ instance: id, until: untilOf(id) }))
     .find(({ until }) => until > now);
 };
+
+/** Returns the running member whose recovery or restore has no result yet, if it has not answered its health check. */
+export const silentRestorer = (
+  records: readonly InstanceRecord[],
+  refounding: Refounding | undefined,
+  answers: ReadonlyMap<InstanceId, unknown>,
+): InstanceId | undefined =>
+  records.find(
+    ({ id, state }) => id === refounding?.open?.instance && state === 'running' && !answers.has(id),
+  )?.id;
 
 export const MANUAL_RECOVERY = 'docs/reference/runbooks.md#recover-kubernetes-by-hand';
 

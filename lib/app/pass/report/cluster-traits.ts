@@ -1,4 +1,4 @@
-import { type ClusterTraits, restoringMember } from '../../../core/cluster/recovery.js';
+import { type ClusterTraits, restoringMember, silentRestorer } from '../../../core/cluster/recovery.js';
 import { recencyOf } from '../../../core/volumes/newest-data.js';
 import { type Archive, recoveryOf } from '../../../ports/flavor.js';
 import { clusterPlace } from '../../health/ended-cluster.js';
@@ -26,13 +26,16 @@ export const clusterTraits = (state: PassState): ClusterTraits | undefined => {
   const place = clusterPlace(runtime, revision);
   const archive = flavor?.archive?.(properties);
   const known = state.group.status.cluster?.restoring;
-  const restoring = restoringMember(state, restoreSecondsIn(state.probed?.notes), known, runtime.clock.now());
+  const secondsLeft = restoreSecondsIn(state.probed?.notes);
+  const restoring = restoringMember(state, secondsLeft, known, runtime.clock.now());
+  const silent = silentRestorer(state.records, state.group.refounding, secondsLeft);
   return (
     place && {
       path: place.path,
       recovery: recoveryOf(flavor, properties),
       restoresAlone: flavor?.restoresAlone?.(properties) ?? false,
       ...(restoring && { restoring }),
+      ...(silent && { silentRestorer: silent }),
       ...(archive && { archive: stageOf(state, archive) }),
       ...(revision.quorum?.sharded && { shards: { moving: movingMembers(state) } }),
     }

@@ -1,5 +1,5 @@
 import { causeOf, type Problem, type ProblemName } from '../../problem/problem.js';
-import { checkMembers, type Step, type Surroundings, wait } from './step.js';
+import { change, checkMembers, ec2, next, type Step, type Surroundings, wait } from './step.js';
 
 /** A running restore or recovery causes these, or ends them. */
 const SYMPTOMS: readonly ProblemName[] = [
@@ -14,13 +14,29 @@ const SYMPTOMS: readonly ProblemName[] = [
   'diverged',
 ];
 
+/** Another recovery or restore is refused while a silent member may still be running one, so that member is stopped first. */
+const afterSilentRestorer = (steps: readonly Step[], where: Surroundings): readonly Step[] => {
+  const instance = where.cluster?.silentRestorer;
+  const at = steps.findIndex(({ command = '' }) => /flavor (?:recover|restore) /.test(command));
+  const refused = steps[at];
+  if (instance === undefined || refused === undefined) return steps;
+  const stop = change(
+    'host',
+    `stop ${instance} if its host has failed. It has become silent during a recovery or restore, and no other member can begin one while it runs`,
+    ec2(where, `stop-instances --instance-ids ${instance}`),
+  );
+  return steps.toSpliced(at, 1, { ...stop, ...(refused.isNext && { isNext: true }) }, next(refused));
+};
+
 /** While a member restores or recovers its cluster, the outage's only step is to wait, and no other problem offers to remove that member. */
 export const whileRestoring = (
   steps: readonly Step[],
   problem: Problem,
-  { cluster, group, now }: Surroundings,
+  where: Surroundings,
 ): readonly Step[] => {
-  if (cluster?.restoring === undefined || now >= cluster.restoring.until) return steps;
+  const { cluster, group, now } = where;
+  if (cluster?.restoring === undefined || now >= cluster.restoring.until)
+    return afterSilentRestorer(steps, where);
   const { instance, until } = cluster.restoring;
   if (!SYMPTOMS.includes(problem.name) && causeOf(problem).kind !== 'never-healthy')
     return steps.filter(

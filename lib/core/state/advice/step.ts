@@ -151,7 +151,7 @@ export const repairAgent = (node: string): Step =>
   );
 
 /** A command of the AWS CLI, which cannot reach a plugin's instances. */
-export const ec2 = ({ plugin }: Incident, command: string): string | undefined =>
+export const ec2 = ({ plugin }: Pick<Incident, 'plugin'>, command: string): string | undefined =>
   plugin === undefined ? `aws ec2 ${command}` : undefined;
 
 /**
