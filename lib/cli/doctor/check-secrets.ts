@@ -3,7 +3,7 @@ import { paginateDescribeParameters, paginateGetParameterHistory } from '@aws-sd
 import { mapInFlight } from '../../core/base/in-flight.js';
 import { isClusterSecret, secretPaths } from '../../flavors/secrets.js';
 import { type Account, allOf } from './account.js';
-import { checked, type Finding, failed, ok, warning } from './finding.js';
+import { absentOn, checked, type Finding, failed, ok, type Verdict, warning } from './finding.js';
 import type { Plane } from './read-stack.js';
 
 /** The finding on a control plane's secrets. `examples/encrypt-again.sh` reads its two further keys from `--json`. */
@@ -43,7 +43,7 @@ export const storedSecrets = (
     return found;
   });
 
-/** The control plane's key is enabled, and no version of a secret is under the AWS managed key. */
+/** The keys of the control plane and its secrets are enabled, and no version of a secret is under the AWS managed key. */
 export async function checkSecrets(
   account: Account,
   plane: Plane,
@@ -52,8 +52,7 @@ export async function checkSecrets(
   let details: Pick<SecretsFinding, 'key' | 'open'> = {};
   const finding = await checked('secrets', 'secrets of clusters', async () => {
     const key = await plane.secretsKey();
-    const state =
-      key && (await account.kms.send(new DescribeKeyCommand({ KeyId: key }))).KeyMetadata?.KeyState;
+    const state = key && (await stateOfKey(account, key));
     if (key !== undefined && state !== 'Enabled')
       return failed(
         `their key ${key} is ${state}, so no node can join a cluster; cancel its deletion, and enable it`,
@@ -62,7 +61,11 @@ export async function checkSecrets(
     const areOpen = await mapInFlight(AT_ONCE, secrets, (it) => hasOpenVersion(account, it));
     const open = secrets.filter((_, index) => areOpen[index]).map(({ name }) => name);
     details = { key, open };
-    if (open.length === 0) return ok(`${secrets.length} stored, and none under the AWS managed key`);
+    if (open.length === 0)
+      return (
+        (await unreadableSecrets(account, secrets, key)) ??
+        ok(`${secrets.length} stored, and none under the AWS managed key`)
+      );
     const problem = `any role that may read parameters can read ${open.join(', ')}, because the key aws/ssm encrypts a version of each`;
     const step = `bash node_modules/holdfast/examples/encrypt-again.sh ${plane.name} --region ${account.region}`;
     // A failure would stop the pipeline that deploys the key.
@@ -73,6 +76,29 @@ export async function checkSecrets(
         );
   });
   return { ...finding, ...details };
+}
+
+const stateOfKey = async ({ kms }: Account, KeyId: string): Promise<string | undefined> =>
+  (await kms.send(new DescribeKeyCommand({ KeyId }))).KeyMetadata?.KeyState;
+
+/** A secret keeps the key with which it was written. After a rollback or a redeployment, that key looks unused, and a user may delete it. */
+async function unreadableSecrets(
+  account: Account,
+  secrets: readonly StoredSecret[],
+  ownKey: string | undefined,
+): Promise<Verdict | undefined> {
+  for (const key of new Set(secrets.map((it) => it.key))) {
+    if (key === undefined || key === ownKey) continue;
+    const state = await stateOfKey(account, key).catch(absentOn('NotFoundException'));
+    if (state === 'Enabled') continue;
+    const names = secrets.filter((it) => it.key === key).map(({ name }) => name);
+    const remedy =
+      state === undefined
+        ? "is deleted; write them again with the control plane's key"
+        : `is ${state}; cancel its deletion, and enable it`;
+    return failed(`no node can read ${names.join(', ')}, because their key ${key} ${remedy}`);
+  }
+  return undefined;
 }
 
 /** An overwrite leaves the earlier versions readable as `NAME:1` (Systems Manager User Guide, "Working with parameter versions"). */

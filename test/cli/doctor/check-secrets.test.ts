@@ -149,6 +149,23 @@ describe("the check of a control plane's secrets", () => {
     });
   });
 
+  it("fails if a secret has an earlier deployment's key, and that is about to be deleted, or gone", async () => {
+    const earlier = 'arn:aws:kms:eu-west-1:000000000000:key/earlier';
+    store({ '/postgres/Shop/db/password': [earlier], '/holdfast/Shop/kv/ids/ca.key': [earlier, KEY] });
+    expect(await check()).toMatchObject({ status: 'ok' });
+    const describing = kms.on(DescribeKeyCommand, { KeyId: earlier });
+    describing.resolves({ KeyMetadata: { KeyId: 'earlier', KeyState: 'PendingDeletion' } });
+    expect(await check()).toMatchObject({
+      status: 'failed',
+      message: `no node can read /postgres/Shop/db/password, because their key ${earlier} is PendingDeletion; cancel its deletion, and enable it`,
+    });
+    describing.rejects(Object.assign(new Error('no'), { name: 'NotFoundException' }));
+    expect(await check()).toMatchObject({
+      status: 'failed',
+      message: expect.stringMatching(/password, because their key \S+ is deleted; write them again/),
+    });
+  });
+
   it('is not ok if a history cannot be read', async () => {
     store({ '/holdfast/Shop/kv/ids/ca.key': [KEY, KEY] });
     ssm
