@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { sourceFiles } from '../architecture/source-files.js';
 
-/** Outside `docs/internals`. The words are those of release 0.11.0. */
-const MAX_MANUAL = { pages: 47, words: 82_200 };
+/** Outside `docs/internals`. */
+const MAX_MANUAL = { pages: 47, words: 80_000 };
 /** Rarer limits belong in `docs/internals/protocol.md`. */
 const MAX_KNOWN_LIMITS = 30;
 const MAX_INTERNALS_WORDS = 38_000;
