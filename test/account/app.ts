@@ -11,6 +11,7 @@ import { Group } from '../../lib/infra/group.js';
 import { NodeRole, parameterArn } from '../../lib/infra/node-role.js';
 import { balancerIn } from './balancer.js';
 import { interruptionIn } from './interruption.js';
+import { keylessRoleIn } from './keyless-role.js';
 import { CANCELLED, CLUSTER, questionPathOf, STACK, STATEFUL, watchStackOf } from './names.js';
 import { statefulIn } from './stateful-group.js';
 
@@ -82,6 +83,7 @@ hear('Alarms', {
 hear('Minutes', { schedule: Schedule.rate(Duration.minutes(1)) });
 new CfnOutput(watch, 'EventsQueue', { value: queue.queueUrl });
 if (typeof network === 'string') {
+  keylessRoleIn(watch, stackName);
   const without = String(app.node.tryGetContext('without'));
   if (!without.includes('balancer')) balancerIn(watch, JSON.parse(network));
   if (!without.includes('interruption')) interruptionIn(watch, stackName);

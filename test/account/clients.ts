@@ -1,6 +1,6 @@
 import { CloudFormationClient } from '@aws-sdk/client-cloudformation';
 import { CloudWatchClient } from '@aws-sdk/client-cloudwatch';
-import { EC2Client } from '@aws-sdk/client-ec2';
+import { EC2Client, type EC2ClientConfig } from '@aws-sdk/client-ec2';
 import { ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { KMSClient } from '@aws-sdk/client-kms';
 import { LambdaClient } from '@aws-sdk/client-lambda';
@@ -29,6 +29,10 @@ export const clientsOf = ({ AWS_ENDPOINT_URL }: NodeJS.ProcessEnv) => ({
   ssm: new SSMClient(PATIENCE),
   ssmWithoutRetries: new SSMClient({ ...PATIENCE, maxAttempts: 1 }),
 });
+
+/** A client of EC2 with other credentials than the run's. */
+export const ec2As = (credentials: EC2ClientConfig['credentials']) =>
+  new EC2Client({ ...PATIENCE, credentials });
 
 /** What a service called an error, such as `AccessDeniedException`. */
 export const errorName = (error: unknown): string => (error instanceof Error ? error.name : String(error));

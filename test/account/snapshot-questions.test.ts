@@ -1,4 +1,5 @@
 import {
+  CreateSnapshotsCommand,
   CreateTagsCommand,
   DescribeSnapshotsCommand,
   DescribeTagsCommand,
@@ -7,7 +8,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { mockClient } from 'aws-sdk-client-mock';
 import { beforeEach, expect, it } from 'vitest';
-import { fateOf, tagsAfterFailure } from './snapshot-questions.js';
+import { fateOf, setWithoutKey, tagsAfterFailure } from './snapshot-questions.js';
 
 const client = new EC2Client({});
 const ec2 = mockClient(client);
@@ -28,6 +29,22 @@ it.each([
     .on(DescribeSnapshotsCommand)
     .callsFake(() => ({ Snapshots: [{ State: left.shift() ?? states.at(-1) }] }));
   expect(await fateOf(client, 'snap-1', 'vol-1', wait)).toBe(fate);
+});
+
+it('reports a snapshot that fails after a role without the key has taken it, and a refusal', async () => {
+  const keyless = new EC2Client({});
+  mockClient(keyless)
+    .on(CreateSnapshotsCommand, { InstanceSpecification: { InstanceId: 'i-1', ExcludeBootVolume: true } })
+    .resolvesOnce({ Snapshots: [{ SnapshotId: 'snap-1' }] })
+    .rejects(Object.assign(new Error('no'), { name: 'UnauthorizedOperation' }));
+  ec2
+    .on(DescribeSnapshotsCommand)
+    .resolvesOnce({ Snapshots: [] })
+    .resolvesOnce({ Snapshots: [{ State: 'pending' }] })
+    .resolvesOnce({ Snapshots: [{ State: 'pending' }] })
+    .resolves({ Snapshots: [{ State: 'error' }] });
+  expect(await setWithoutKey({ ec2: client, keyless }, 'i-1', wait)).toBe('error');
+  expect(await setWithoutKey({ ec2: client, keyless }, 'i-1', wait)).toBe('refused');
 });
 
 it('tells whether a failed CreateTags has tagged the volume that exists', async () => {

@@ -7,14 +7,20 @@ import {
   DescribeTagsCommand,
   DescribeVolumesCommand,
   type EC2Client,
+  type InstanceSpecification,
 } from '@aws-sdk/client-ec2';
 import { accountClients, accountOn, quotaOf } from '../../lib/cli/doctor/account.js';
-import { errorName } from './clients.js';
+import { assumeRole } from './assume-role.js';
+import { ec2As, errorName, errorText } from './clients.js';
+import { isDenial } from './denial.js';
 import { oneDocument } from './documents.js';
 import type { Belief } from './judge.js';
 import { commit, keepHistory, type Life, loseOne, membersOf, step } from './life.js';
+import { watchStackOf } from './names.js';
 import { ask } from './questions.js';
 import { lastStateOf } from './root-volume.js';
+import { snapshotPrice } from './snapshot-price.js';
+import { outputOf } from './stacks.js';
 
 export const DISKS = 'disks';
 
@@ -27,11 +33,15 @@ const COMPLETION = { pollMs: 10_000, polls: 180 };
 type Wait = (ms: number) => Promise<unknown>;
 
 /** Takes a set of an instance's disks. It copies their tags, by which the removal finds it. */
-async function takeSet(ec2: EC2Client, InstanceId: string, tags: Readonly<Record<string, string>> = {}) {
+async function takeSet(
+  ec2: EC2Client,
+  disks: InstanceSpecification,
+  tags: Readonly<Record<string, string>> = {},
+) {
   const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
   const { Snapshots = [] } = await ec2.send(
     new CreateSnapshotsCommand({
-      InstanceSpecification: { InstanceId },
+      InstanceSpecification: disks,
       CopyTagsFromSource: 'volume',
       ...(Tags.length > 0 && { TagSpecifications: [{ ResourceType: 'snapshot', Tags }] }),
     }),
@@ -63,6 +73,23 @@ export async function fateOf(ec2: EC2Client, snapshot: string, volume: string, w
   return `${state}; it was ${before} when its volume was ${ofVolume}`;
 }
 
+/** Takes a set of an instance's data disk as `keyless`, and follows it as the run. A missing permission may show only in its state. */
+export async function setWithoutKey(
+  { ec2, keyless }: Readonly<Record<'ec2' | 'keyless', EC2Client>>,
+  InstanceId: string,
+  wait: Wait,
+): Promise<string> {
+  let snapshot: string;
+  try {
+    snapshot = (await takeSet(keyless, { InstanceId, ExcludeBootVolume: true }))[0]?.SnapshotId ?? '';
+  } catch (error) {
+    // A denial is an answer here, so it must not read as one of the run's own.
+    return isDenial(errorText(error)) ? 'refused' : errorName(error);
+  }
+  await stateAfter(ec2, snapshot, 'not listed', LISTING, wait);
+  return (await stateAfter(ec2, snapshot, 'pending', COMPLETION, wait)).state;
+}
+
 /** Tags a volume in one call with a volume that does not exist. */
 export async function tagsAfterFailure(ec2: EC2Client, volume: string, wait: Wait): Promise<string> {
   const Key = 'holdfast-try-question';
@@ -91,21 +118,23 @@ async function disksOf(ec2: EC2Client, instance: string) {
 }
 
 export async function askOfSnapshots(life: Life): Promise<void> {
-  const { clients, plane, signal } = life;
-  const { ec2 } = clients;
+  const { clients, plane, signal, stack } = life;
+  const { cloudformation, ec2 } = clients;
   const wait = (ms: number) => sleep(ms, undefined, { signal });
   const launch = (input: object) => commit(life, DISKS, oneDocument(life, DISKS, input));
   const member = async () => (await membersOf(plane, DISKS))[0] ?? '';
   await ask(life, 'snapshotsQuota', async () =>
     quotaOf(accountOn(await accountClients({})), 'ebs', SNAPSHOTS_QUOTA),
   );
+  await ask(life, 'snapshotPrice', async () => snapshotPrice(await ec2.config.region(), process.env));
   await step(
     life,
     'pending snapshot',
     'an instance with a mapped disk is terminated while its snapshots are pending',
     async () => {
+      const KmsKeyId = await outputOf(cloudformation, stack, 'PetKeyArn');
       await launch({
-        BlockDeviceMappings: [{ DeviceName: DATA_DEVICE, Ebs: { VolumeSize: 1, Encrypted: true } }],
+        BlockDeviceMappings: [{ DeviceName: DATA_DEVICE, Ebs: { VolumeSize: 1, Encrypted: true, KmsKeyId } }],
       });
       const instance = await member();
       const { data, root } = await disksOf(ec2, instance);
@@ -113,7 +142,9 @@ export async function askOfSnapshots(life: Life): Promise<void> {
       await ask(life, 'partialTags', () => tagsAfterFailure(ec2, root, wait));
       let snapshot: string | undefined;
       await ask(life, 'listingSeconds', async () => {
-        snapshot = (await takeSet(ec2, instance)).find(({ VolumeId }) => VolumeId === root)?.SnapshotId;
+        snapshot = (await takeSet(ec2, { InstanceId: instance })).find(
+          ({ VolumeId }) => VolumeId === root,
+        )?.SnapshotId;
         return snapshot && (await stateAfter(ec2, snapshot, 'not listed', LISTING, wait)).seconds;
       });
       await loseOne(
@@ -122,8 +153,15 @@ export async function askOfSnapshots(life: Life): Promise<void> {
         () => ask(life, 'pendingSnapshot', async () => snapshot && fateOf(ec2, snapshot, root, wait)),
         instance,
       );
-      await ask(life, 'repeatedTag', async () =>
-        takeSet(ec2, await member(), { Name: 'given' }).then(
+      // Each question gets a disk of its own, because EC2 refuses a second snapshot within 15 seconds.
+      const InstanceId = await member();
+      const ExcludeDataVolumeIds = [(await disksOf(ec2, InstanceId)).data?.VolumeId ?? ''];
+      await ask(life, 'setWithoutKey', async () => {
+        const role = await outputOf(cloudformation, watchStackOf(stack), 'KeylessRole');
+        return setWithoutKey({ ec2, keyless: ec2As(await assumeRole(role, process.env)) }, InstanceId, wait);
+      });
+      await ask(life, 'repeatedTag', () =>
+        takeSet(ec2, { InstanceId, ExcludeDataVolumeIds }, { Name: 'given' }).then(
           ([first]) =>
             `accepted, as ${first?.Tags?.find(({ Key }) => Key === 'Name')?.Value === 'given' ? 'given' : 'copied'}`,
           errorName,
@@ -138,7 +176,7 @@ export async function askOfSnapshots(life: Life): Promise<void> {
       BlockDeviceMappings: [{ DeviceName: '/dev/xvda', Ebs: { VolumeSize: 30 } }],
     });
     await ask(life, 'hibernatingSet', async () =>
-      takeSet(ec2, await member()).then(() => 'accepted', errorName),
+      takeSet(ec2, { InstanceId: await member() }).then(() => 'accepted', errorName),
     );
   });
   await keepHistory(life, DISKS);
@@ -161,6 +199,14 @@ export const SNAPSHOT_QUESTIONS: readonly Belief[] = [
     "a third party's report: 100,000",
     'Service Quotas',
   ),
+  {
+    name: 'price of snapshots',
+    says: 'a GiB of snapshots costs $0.05 a month in us-east-1, as the first plan of a pet states',
+    source: 'Amazon EBS pricing, standard tier',
+    observed: 'GetProducts of the Price List API',
+    expected: { is: '$0.05 per GB-Mo' },
+    seen: ({ answers }) => answers.snapshotPrice,
+  },
   open(
     'mapped data disk',
     'mappedDisk',
@@ -189,6 +235,13 @@ export const SNAPSHOT_QUESTIONS: readonly Belief[] = [
     'whether a pending snapshot completes after the deletion of its volume',
     'EBS User Guide, "Create Amazon EBS snapshots": it does not say',
     'DescribeSnapshots after TerminateInstances',
+  ),
+  open(
+    'snapshot without the key',
+    'setWithoutKey',
+    "whether CreateSnapshots needs a permission for the volume's customer managed key",
+    "the EBS User Guide requires one of Data Lifecycle Manager's role, but that role's managed policy has none",
+    'the last state of a snapshot that a role without KMS has taken',
   ),
   open(
     'a tag that repeats a copied one',

@@ -18,7 +18,7 @@ import moto.s3.models
 import moto.server
 from moto.iam.access_control import PermissionResult
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication
-import agents, alarms, cloudformation, events, experiments, functions, instances, machines, makers, quotas, rights, sandboxes, shortcuts, snapshots, states
+import agents, alarms, cloudformation, events, experiments, functions, instances, machines, makers, prices, quotas, rights, sandboxes, shortcuts, snapshots, states
 from left import left
 
 makers.endpoint = endpoint
@@ -53,6 +53,8 @@ def called(self, environ, start_response):
         told = asked(environ["PATH_INFO"].removeprefix("/harness/"), environ.get("QUERY_STRING", ""))
         start_response("200 OK", [("Content-Type", "application/json")])
         return [json.dumps(told, default=list).encode()]
+    if environ.get("HTTP_X_AMZ_TARGET") == "AWSPriceListService.GetProducts":
+        return prices.get_products(environ, start_response)
     signed = rights.SIGNED.search(environ.get("HTTP_AUTHORIZATION", ""))
     if signed and rights.role_of(signed[1]):
         body = environ["wsgi.input"].read(int(environ.get("CONTENT_LENGTH") or 0))
