@@ -68,6 +68,12 @@ describe('a command whose group is changed during its prompt', () => {
     expect(await described()).toMatchObject({ Declared: 1, Images: ['ami-0abc'] });
   });
 
+  it('retires no member, and asks again', async () => {
+    const ran = await prompted('flavor retire web 10.0.1.5', ['web', 'n'], () => commit(web(7)));
+    expect(ran.asked).toHaveLength(2);
+    expect(ran.err).toMatch(STALE);
+  });
+
   it('asks only once if an instance is replaced meanwhile', async () => {
     const ran = await prompted('group scale web 1', ['y'], async () => {
       const Instances = [(await described()).Instances[0]?.ID ?? ''];

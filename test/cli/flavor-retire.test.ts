@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import { groupView } from './views.js';
 import { type Answers, run } from './world.js';
 
-const answers: Answers = { 'Flavor.Retire': ({ ID, Address }) => ({ ID, Address }) };
+const answers: Answers = {
+  'Group.DescribeGroup': ({ ID }) => groupView({ ID, Revision: 3 }),
+  'Flavor.Retire': ({ ID, Address }) => ({ ID, Address }),
+};
 
 describe('holdfast flavor retire', () => {
   it("removes the member when the group's name is typed", async () => {
     const { sent, out } = await run('flavor retire kv 10.0.1.5', { answers, types: ['kv'] });
-    expect(sent).toMatchObject([{ params: { ID: 'kv', Address: '10.0.1.5', Confirm: 'kv' } }]);
+    expect(sent.at(-1)?.params).toEqual({ ID: 'kv', Address: '10.0.1.5', Confirm: 'kv', BasedOn: { kv: 3 } });
     expect(out).toContain('10.0.1.5 has left the cluster of kv');
   });
 
@@ -17,6 +21,6 @@ describe('holdfast flavor retire', () => {
     });
     expect(asked).toHaveLength(1);
     expect(err).toContain('"vk" is not "kv": not confirmed; nothing was changed');
-    expect({ sent, out, exitCode }).toEqual({ sent: [], out: '', exitCode: 1 });
+    expect([sent.map(({ method }) => method), out, exitCode]).toEqual([['Group.DescribeGroup'], '', 1]);
   });
 });

@@ -219,7 +219,7 @@ scenario(
 );
 
 scenario(
-  'while images cannot be described, only a new config is refused',
+  'while images cannot be described, only a new config with another image is refused',
   async (world) => {
     await apply(world, cattle('web', 1));
     await apply(world, cattle('web', 1, { run: NEXT }));
@@ -232,6 +232,7 @@ scenario(
     await restart(world, 'web');
     await rollBack(world, 'web', 1);
     await apply(world, cattle('web', 2));
+    await apply(world, cattle('web', 2, { run: { InstanceType: 't3.large' } }));
     expect(launched(world, 'web')).toBe('1 hops, encrypted; 1 hops, encrypted');
     allow();
   },

@@ -3,6 +3,7 @@ import { declaredSize } from '../../core/spec/group-spec.js';
 import { quoted } from '../../core/text/schema-issues.js';
 import type { NodeTask } from '../../ports/flavor.js';
 import type { Params, Result } from '../api-types.js';
+import { requirePlannedGroup } from '../commit/require-planned.js';
 import { flavorContext } from '../health/ask-flavor.js';
 import { oldMembers } from '../health/ended-cluster.js';
 import type { Invocation, Runtime } from '../runtime.js';
@@ -12,11 +13,13 @@ import { requireIdRepeated } from './require-group.js';
 /** Validates the request here, to fail early. The members check the quorum, right before the removal. */
 export const retire = async (
   runtime: Runtime,
-  params: Params<'Flavor.Retire'>,
+  { BasedOn, ...params }: Params<'Flavor.Retire'>,
 ): Promise<Result<'Flavor.Retire'>> => {
   const { ID, Address } = params;
   requireIdRepeated(params, 'a member leaves its cluster');
-  taskOf(await clusterOf(runtime, ID), Address);
+  const cluster = await clusterOf(runtime, ID);
+  requirePlannedGroup(BasedOn, cluster.group);
+  taskOf(cluster, Address);
   return (await runtime.functions.call('reconcile', { retire: params })) as Result<'Flavor.Retire'>;
 };
 

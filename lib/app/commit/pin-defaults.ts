@@ -44,9 +44,11 @@ export const pinDefaults = async (
 ): Promise<Findings & { readonly pins: Pins }> => {
   const { properties } = spec.instance;
   if (hasLaunchTemplate(properties)) return { pins };
-  // A rollback must not fail for want of a default.
   const lookUp = () => {
+    const stored = storedRootDevices(launchedImageIds(properties, pins), running);
+    if (stored !== undefined) return stored;
     const question = runtime.pins.rootDevices(properties, pins);
+    // A rollback must not fail for want of a default.
     return undoesCommit(origin) ? ifAnswered(question) : question;
   };
   const same = running.find((it) => it.spec.configHash === spec.configHash);
@@ -70,6 +72,14 @@ export const pinDefaults = async (
     // No health check notices that containers have lost the role.
     issues: lowersLimit && !undoesCommit(origin) ? [{ path: HOP_LIMIT, message: STATE_THE_LIMIT }] : [],
   };
+};
+
+/** The root devices of these images, if the running revisions have them all. An image's root device never changes. */
+const storedRootDevices = (images: readonly string[], running: readonly Revision[]): Pins['rootDevices'] => {
+  const stored = new Map(running.flatMap(({ pins }) => Object.entries(pins.rootDevices ?? {})));
+  return images.length > 0 && images.every((id) => stored.has(id))
+    ? Object.fromEntries([...stored].filter(([id]) => images.includes(id)))
+    : undefined;
 };
 
 const withDefaults = (pins: Pins, { hopLimit, rootDevices }: DefaultPins): Pins => ({

@@ -159,15 +159,3 @@ export const recover: Command = {
     return { text, json: camelFields(result), exitCode };
   }),
 };
-
-export const rotateTokens: Command = {
-  name: 'rotate-tokens',
-  summary: 'create new join tokens and invalidate the old ones; existing members stay',
-  words: [GROUP],
-  examples: ['holdfast flavor rotate-tokens managers'],
-  run: async (context, given) => {
-    const target = await context.targetToChange();
-    const { ID } = await target.call('Flavor.RotateTokens', { ID: given.word(0) });
-    return { text: `Rotated the tokens of the cluster of ${ID}`, json: { id: ID } };
-  },
-};

@@ -1,6 +1,7 @@
 import { camelFields } from '../camel.js';
 import type { Command } from '../command.js';
 import { confirmByName } from '../confirm.js';
+import { basedOnGroup, planningAgain } from '../plan-again.js';
 
 export const retire: Command = {
   name: 'retire',
@@ -11,19 +12,26 @@ export const retire: Command = {
   ],
   flags: [{ flags: '--confirm <group>', help: 'the name of the group, to skip the confirmation prompt' }],
   examples: ['holdfast flavor retire kv 10.0.1.5'],
-  run: async (context, given) => {
+  run: planningAgain(async (context, given) => {
     const [group, address] = [given.word(0), given.word(1)];
     const target = await context.targetToChange();
+    const confirmed = given.text('confirm');
+    const planned = confirmed === undefined && (await basedOnGroup(target, group));
     await confirmByName(
       context,
       group,
-      given.text('confirm'),
+      confirmed,
       `on ${target.name}, ${address} will leave the cluster; its clients have to use other members`,
     );
-    const done = await target.call('Flavor.Retire', { ID: group, Address: address, Confirm: group });
+    const done = await target.call('Flavor.Retire', {
+      ID: group,
+      Address: address,
+      Confirm: group,
+      ...planned,
+    });
     return {
       text: `${done.Address} has left the cluster of ${done.ID}. Its machine can be turned off.`,
       json: camelFields(done),
     };
-  },
+  }),
 };

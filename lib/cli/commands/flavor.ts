@@ -5,9 +5,10 @@ import { placed, type ReadFile, readObject } from '../documents.js';
 import { usage } from '../failure.js';
 import { clusterText } from '../render/cluster.js';
 import { healthParts } from '../render/health.js';
-import { recover, rotateTokens } from './flavor-recover.js';
+import { recover } from './flavor-recover.js';
 import { restore } from './flavor-restore.js';
 import { retire } from './flavor-retire.js';
+import { rotateTokens } from './flavor-rotate-tokens.js';
 
 const FILE = {
   name: 'FILE',

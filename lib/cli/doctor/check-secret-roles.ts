@@ -57,7 +57,8 @@ export const checkSecretRoles = (
     (profile, use) => judgeRole(account, profile, use, plane),
   );
 
-function secretsOfGroup(
+/** The secrets that a group's nodes use; `undefined` if it has no cluster. */
+export function secretsOfGroup(
   { id: group, allocation, flavor: { plugin, properties } }: GroupSpec,
   stack: string,
   encryption: NonNullable<GroupSpec['encryption']>,

@@ -110,6 +110,32 @@ describe('the migration from an Auto Scaling group', () => {
     expect((await asg())?.Instances).toEqual([]);
   });
 
+  it('moves nothing over an edit that was committed during its prompt', async () => {
+    const { plane, given, asg } = await aJourney();
+    const { Properties } = parse(given.files?.['web.yaml'] ?? '').groups.web;
+    const { Scaling: _, ...fixed } = Properties;
+    const Spec = { ID: 'web', Properties: { ...fixed, Allocation: { Size: 0 } } };
+    const transport = await given.connect?.({ kind: 'local', url: '' });
+    let edit: Promise<unknown> | undefined;
+    const ran = await run('import move web-asg web.yaml', {
+      ...given,
+      types: [],
+      replies: () => {
+        edit = plane.api('Group.CommitGroup', { Spec });
+        return 'y';
+      },
+      connect: async () => ({
+        name: 'local cloud',
+        send: async (...request) => {
+          await edit;
+          return transport?.send(...request);
+        },
+      }),
+    });
+    expect(ran.err).toContain('group "web" was changed during the prompt');
+    expect((await asg())?.Instances).toHaveLength(4);
+  });
+
   it('replaces a moved instance by one with the same user data and metadata options', async () => {
     const { plane, given, did } = await aJourney();
     const { autoScaling } = plane.cloud.clients('somebody');

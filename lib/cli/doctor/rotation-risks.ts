@@ -1,0 +1,55 @@
+import type { SpecDocument } from '../../app/api-types.js';
+import type { GroupSpec } from '../../core/spec/group-spec.js';
+import { type AccountClients, accountOn } from './account.js';
+import { checkSecretRoles, secretsOfGroup } from './check-secret-roles.js';
+import { specsOf } from './diagnose.js';
+import { type Finding, InconclusiveError, verdictOnError } from './finding.js';
+import { readStack } from './read-stack.js';
+
+const PERMISSIONS =
+  'lambda:GetFunctionConfiguration, kms:GetKeyPolicy, iam:GetInstanceProfile and iam:SimulatePrincipalPolicy';
+
+interface Rotation {
+  readonly choice: { readonly stack: string; readonly plane?: string };
+  readonly group: string;
+  /** All groups of the control plane. */
+  readonly documents: readonly SpecDocument[];
+}
+
+/**
+ * The reasons why nodes may be unable to join after a rotation. New tokens are written with the control plane's key, but the old ones
+ * may be under the AWS managed key, which every role can use. A role that cannot be checked is a reason too.
+ */
+export async function rotationRisks(clients: AccountClients, rotation: Rotation): Promise<readonly string[]> {
+  const findings = await checkRoles(clients, rotation).catch((error: unknown) => [
+    { subject: `stack ${rotation.choice.stack}`, ...verdictOnError(error) },
+  ]);
+  const risks = findings.filter(({ status }) => status !== 'ok');
+  return [
+    ...risks.map(({ subject, status, message }) => `${subject}: ${status}: ${message}`),
+    ...(risks.some(({ status }) => status === 'not checked')
+      ? [`the check of roles needs ${PERMISSIONS}`]
+      : []),
+  ];
+}
+
+async function checkRoles(
+  clients: AccountClients,
+  { choice, group, documents }: Rotation,
+): Promise<readonly Omit<Finding, 'check'>[]> {
+  const specs = specsOf(documents);
+  const [token] = specs.filter(({ id }) => id === group).map(workerTokenOf);
+  if (token === undefined) return [];
+  const account = accountOn(clients);
+  const { plane, verdict } = await readStack(account, choice);
+  if (plane?.stackTag === undefined) throw new InconclusiveError(verdict.message);
+  if ((await plane.secretsKey()) === undefined) return [];
+  const ofCluster = specs.filter((spec) => workerTokenOf(spec) === token);
+  return checkSecretRoles(account, ofCluster, specs, plane, plane.stackTag);
+}
+
+/** The parameter that a cluster's managers and workers share. It is only compared, so any stack's name will do. */
+const workerTokenOf = (spec: GroupSpec): string | undefined => {
+  const { own = [], others = [] } = secretsOfGroup(spec, 'stack', 'none') ?? {};
+  return [...own, ...others].find((name) => name.endsWith('/worker-token'));
+};
