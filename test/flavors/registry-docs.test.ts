@@ -38,7 +38,7 @@ describe('docs/reference/flavors.md', () => {
 
   it('documents how each scripted flavor was tested on real software, and marks the experimental ones', () => {
     const { find } = flavorRegistry();
-    const section = sections(page('../internals/real-nodes.md'), 2).get('What ran on what') ?? '';
+    const section = sections(page('../../test/README.md'), 2).get('What ran on what') ?? '';
     const scripted = known.filter((name) => name !== 'combo' && find(name)?.documents.length !== 0);
     expect(undocumented(scripted, firstCells(section))).toEqual([]);
     const untried = tableRows(section).flatMap(([names = '', ran]) => (ran === 'no' ? codeSpans(names) : []));

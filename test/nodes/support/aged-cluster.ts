@@ -27,7 +27,7 @@ interface AgedSubject {
 
 /**
  * A cluster with backups whose certificates expire, whose volumes are 80% full, and whose servers start slowly. Its waits take a quarter
- * of an hour, so it exists only in `npm run test:machines`.
+ * of an hour, so it exists only in `npm run test:nodes -- --mode slow`.
  */
 export const agedCluster = (software: Software, subject: AgedSubject): void => {
   if (process.env.MODE !== 'slow') return;
