@@ -104,7 +104,10 @@ describeOnNodes('PostgreSQL with stale or damaged data', () => {
       Allocation.LogicalIDs = all;
       await cluster.commit(ID);
       letIn();
-      const offered = async () => (await world.store.read(groupId(ID)))?.status.quorumCause?.survivor ?? '';
+      const offered = async () => {
+        const cause = (await world.store.read(groupId(ID)))?.status.quorumCause;
+        return (cause && 'survivor' in cause && cause.survivor) || '';
+      };
       await world.until('a survivor is offered', async () => (await offered()) !== '', 120);
       const survivor = await offered();
       await world.recover(ID, survivor);
