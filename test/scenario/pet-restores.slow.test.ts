@@ -2,15 +2,9 @@ import { CreateTagsCommand, CreateVolumeCommand, DeleteSnapshotCommand } from '@
 import { describe, expect } from 'vitest';
 import { groupId } from '../../lib/core/base/ids.js';
 import { completed } from '../support/completed.js';
+import { ID, onEc2, type Pets, TWO_VOLUMES, withBadData } from '../support/scenario/pet-data.js';
 import { destroy } from '../support/scenario/scenario-destroys.js';
-import {
-  ID,
-  onEc2,
-  type Pets,
-  petStory,
-  TWO_VOLUMES,
-  withBadData,
-} from '../support/scenario/scenario-snapshots.js';
+import { petStory } from '../support/scenario/scenario-snapshots.js';
 
 const TWO = { volumes: TWO_VOLUMES };
 const restore = ({ holdfast }: Pets, words: string) => holdfast(`volume restore ${ID} ${words} --yes`);

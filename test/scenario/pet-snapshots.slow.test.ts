@@ -1,8 +1,9 @@
 import { describe, expect } from 'vitest';
 import { groupId } from '../../lib/core/base/ids.js';
 import { ENVIRONMENT } from '../../lib/core/deployment.js';
+import { ID, onEc2, type Pets, petDocument } from '../support/scenario/pet-data.js';
 import { destroy } from '../support/scenario/scenario-destroys.js';
-import { ID, onEc2, type Pets, petDocument, petStory } from '../support/scenario/scenario-snapshots.js';
+import { petStory } from '../support/scenario/scenario-snapshots.js';
 import { stackResource } from '../support/scenario/scenario-stack.js';
 
 const ROOT_ONLY = { volumes: {} };
@@ -279,6 +280,30 @@ describe('a deployment that waits for a snapshot', () => {
       const since = pets.world.now();
       expect(await send('Update', { spec, rollsBack: true })).toMatchObject({ Status: 'SUCCESS' });
       expect([pets.instance(), pets.world.now() - since < 120_000]).toEqual([pet, true]);
+    },
+    { allows: () => true },
+  );
+
+  petStory(
+    'fails once a denial has been repeated, and outlasts a single one',
+    async (pets) => {
+      const spec = petDocument(ROOT_ONLY);
+      const send = stackResource(pets.world, 'Prod/Db', spec, { Wait: 'true' });
+      await send('Create');
+      await pets.minutes(3);
+      pets.world.faults.add({ ...onEc2('deny', 'CreateSnapshots'), times: 1 });
+      const next = petDocument({ ...ROOT_ONLY, run: NEW_IMAGE });
+      expect(await send('Update', { spec: next })).toMatchObject({ Status: 'SUCCESS' });
+      await pets.minutes(3);
+      pets.world.faults.add(onEc2('deny', 'CreateSnapshots'));
+      const [pet, since] = [pets.instance(), pets.world.now()];
+      expect(await send('Update', { spec })).toMatchObject({
+        Status: 'FAILED',
+        Reason: expect.stringMatching(/a snapshot has to complete first.*UnauthorizedOperation/),
+      });
+      expect(await send('Update', { spec: next, rollsBack: true })).toMatchObject({ Status: 'SUCCESS' });
+      expect(pets.instance()).toBe(pet);
+      expect((pets.world.now() - since) / 60_000).toBeLessThan(10);
     },
     { allows: () => true },
   );

@@ -1,5 +1,6 @@
 import { describe, expect } from 'vitest';
-import { ID, petStory, TWO_VOLUMES } from '../support/scenario/scenario-snapshots.js';
+import { ID, TWO_VOLUMES } from '../support/scenario/pet-data.js';
+import { petStory } from '../support/scenario/scenario-snapshots.js';
 
 describe('a pet with no key for backups', () => {
   petStory('gets earlier data back with two commands, and undoes that with one', async (pets) => {

@@ -1,12 +1,14 @@
 import { describe, expect } from 'vitest';
 import {
+  denySecondVolume,
   ID,
+  loseAll,
   onEc2,
   type Pets,
-  petStory,
   TWO_VOLUMES,
   withBadData,
-} from '../support/scenario/scenario-snapshots.js';
+} from '../support/scenario/pet-data.js';
+import { petStory } from '../support/scenario/scenario-snapshots.js';
 
 const TWO = { volumes: TWO_VOLUMES };
 const restore = ({ holdfast }: Pets, words: string) => holdfast(`volume restore ${ID} ${words} --yes`);
@@ -16,26 +18,6 @@ const pendingIds = ({ world }: Pets) =>
     .volumes()
     .filter(({ tags, state }) => tags['holdfast.restored'] === 'pending' && state === 'available')
     .map(({ id }) => id);
-
-/** EC2 creates the first volume of the next restore, and refuses the second. */
-const denySecondVolume = ({ world }: Pets) => {
-  let calls = 0;
-  world.before(({ operation, input }) => {
-    if (operation === 'CreateVolume' && !Object(input).DryRun && ++calls === 2)
-      world.faults.add({ ...onEc2('deny', 'CreateVolume'), times: 1 });
-  });
-};
-
-/** Deletes volumes, and then the pet's instance and the table. The group is committed again. */
-const loseAll = async (pets: Pets, volumes: readonly string[]) => {
-  for (const { id } of pets.running()) pets.world.others.terminate(id);
-  for (const id of volumes) pets.world.others.deleteVolume(id);
-  await pets.world.loseTable();
-  await pets.minutes(6);
-  const answer = await pets.commit(TWO);
-  await pets.minutes(7);
-  return answer;
-};
 
 describe('a pet without records', () => {
   petStory('does not start on half of a failed restore, and a restore ends its wait', async (pets) => {
@@ -67,7 +49,7 @@ describe('a pet without records', () => {
     const [data = '', wal] = pets.inUse().map(({ id }) => id);
     denySecondVolume(pets);
     await restore(pets, snapshot);
-    await loseAll(pets, [data]);
+    await loseAll(pets, [{ id: data }]);
     expect(pets.running().length).toBe(0);
     expect(await restore(pets, `${pendingIds(pets)} ${wal}`)).toMatchObject({ exitCode: 0 });
     expect(pets.served()).toEqual(['bad', 'good']);
@@ -77,7 +59,7 @@ describe('a pet without records', () => {
     const snapshot = await withBadData(pets, TWO);
     const old = pets.inUse().map(({ id }) => id);
     await restore(pets, snapshot);
-    await loseAll(pets, [pets.inUse()[1]?.id ?? '']);
+    await loseAll(pets, pets.inUse().slice(1));
     expect(pets.running().length).toBe(0);
     expect(await status(pets)).toContain('was restored together with a volume "wal"');
     expect(await restore(pets, old.join(' '))).toMatchObject({ exitCode: 0 });
@@ -88,7 +70,7 @@ describe('a pet without records', () => {
     await withBadData(pets, TWO);
     const wal = pets.inUse()[1]?.id ?? '';
     pets.world.faults.add({ ...onEc2('throttle', 'DescribeSnapshots'), times: 1 });
-    await loseAll(pets, [wal]);
+    await loseAll(pets, [{ id: wal }]);
     expect(pets.running().length).toBe(0);
     expect(await status(pets)).toContain(`"wal" (${wal}) has lost its tags or no longer exists`);
     await pets.holdfast(`volume forget ${ID} ${wal} --yes`);

@@ -29,6 +29,10 @@ export interface MemberSnapshots {
   readonly failure?: string;
   /** With `failure`: EC2 has throttled the call, or has not answered it. */
   readonly isTransient?: true;
+  /** With `failure`: a policy has denied the last call. */
+  readonly isDenied?: true;
+  /** When an expiry that was denied, throttled or not answered is repeated. */
+  readonly expiryAt?: Instant;
   /** The newest request of a user that was served, and why EC2 refused it. */
   readonly manual?: { readonly at: Instant; readonly failure?: string };
   /** When the set before its termination was tried. */

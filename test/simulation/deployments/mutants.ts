@@ -146,7 +146,7 @@ export const DEPLOYMENT_MUTANTS: readonly (AnyMutant & { readonly story: StoryNa
     {
       name: 'let a new tag wait for a member that was down before',
       file: HANDLER,
-      find: 'predatesUpdate(request, group, startedAt) || undefined',
+      find: 'predatesUpdate(request, group, startedAt) || denied',
       replace: 'undefined',
       story: 'a member is down',
       rule: 'sound',

@@ -1,9 +1,9 @@
-import { unfinishedRestore } from '../../../core/volumes/pet-restore.js';
+import { type PetRestore, unfinishedRestore } from '../../../core/volumes/pet-restore.js';
 import { MAX_LISTED } from '../check/volume-losses.js';
 import type { CommitEffects } from '../commit-effects.js';
 import type { Findings } from '../findings.js';
 
-/** Names the pets that the remains of a restore keep from launching. */
+/** Names the open restores, those that the commit ends, and the pets that the remains of a restore keep from launching. */
 export const explainRestores = ({ record, revision, volumes }: CommitEffects): Findings => {
   const { allocation } = revision.spec;
   const pets = allocation.kind === 'size' ? [] : allocation.logicalIds;
@@ -11,5 +11,24 @@ export const explainRestores = ({ record, revision, volumes }: CommitEffects): F
     const unfinished = unfinishedRestore(record ?? {}, revision, volumes?.ours ?? [], slot);
     return unfinished === undefined ? [] : `${slot} cannot launch: ${unfinished.why}`;
   });
-  return { warnings: blocked.slice(0, MAX_LISTED) };
+  const droppedFrom = ({ parts }: PetRestore) =>
+    parts.find(({ name }) => !revision.volumes?.some((it) => it.name === name))?.name;
+  const restores = record?.restores ?? [];
+  const ended = restores.flatMap((it) => {
+    const name = droppedFrom(it);
+    return name === undefined
+      ? []
+      : `This ends the open ${restoreText(it)}, because the volume "${name}" is no longer declared: its pet keeps its present data`;
+  });
+  const open = restores
+    .filter((it) => droppedFrom(it) === undefined)
+    .map((it) =>
+      pets.includes(it.slot)
+        ? `The ${restoreText(it)} is open, and goes on: this revision can start on the restored data`
+        : `The ${restoreText(it)} is open, and goes on, although ${it.slot} is not declared`,
+    );
+  return { says: open.slice(0, MAX_LISTED), warnings: [...ended, ...blocked].slice(0, MAX_LISTED) };
 };
+
+const restoreText = ({ slot, parts }: PetRestore): string =>
+  `restore of ${slot} from ${parts.map(({ from }) => from).join(', ')}`;

@@ -121,7 +121,10 @@ const stateOfPart = async (state: PassState, part: RestorePart): Promise<PartSta
     : { why: answer.reason, isFinal: answer.kind === 'refused' };
 };
 
-/** One write exchanges the records, closes the restore and clears the back-off, which the damaged data may have caused. */
+/**
+ * One write exchanges the records, closes the restore and clears the back-off, which the damaged data may have caused. It also closes the
+ * orders for empty volumes in these places, which would be recorded as second ones.
+ */
 const exchange = async (
   state: PassState,
   restore: PetRestore,
@@ -130,7 +133,8 @@ const exchange = async (
   const { group, revision, runtime } = state;
   const { slot, parts } = restore;
   const at = runtime.clock.now();
-  const isReplaced = (it: VolumeRecord) => it.slot === slot && ready.some(({ name }) => name === it.name);
+  const isReplaced = (it: Pick<VolumeRecord, 'slot' | 'name'>) =>
+    it.slot === slot && ready.some(({ name }) => name === it.name);
   const replaced = (group.volumes ?? []).filter(isReplaced);
   const volumes = (group.volumes ?? []).filter((it) => !isReplaced(it));
   for (const { name, volume } of ready) {
@@ -139,7 +143,8 @@ const exchange = async (
     const letter = replaced.find((it) => it.name === name)?.letter ?? free;
     volumes.push({ id: volume.id, slot, name, zone: volume.zone, letter, at, unranked: true });
   }
-  await saveRestore(state, restore, undefined, { volumes, backoff: NO_BACKOFF });
+  const volumeOrders = group.volumeOrders?.filter((it) => !isReplaced(it));
+  await saveRestore(state, restore, undefined, { volumes, volumeOrders, backoff: NO_BACKOFF });
   const ids = ready.map(({ volume }) => volume.id).join(', ');
   const sources = parts.flatMap((it) => ('token' in it ? it.from : [])).join(', ');
   const before = replaced.map(({ id }) => id).join(', ');

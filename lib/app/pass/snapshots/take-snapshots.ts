@@ -24,6 +24,12 @@ const FIRST_LISTING_MS = 10_000;
 /** The delay before the sets that a pass had no room or time for. */
 const NEXT_SETS_MS = 15_000;
 
+/** `status` names a call only while it fails at shorter intervals than `FAILURE_LAPSES_MS`. */
+const EXPIRY_RETRY_MS = 3 * 60_000;
+
+const wasDenied = ({ runtime }: PassState, call: string): boolean =>
+  runtime.failures.soFar().some(({ action, kind }) => action === call && kind === 'denied');
+
 const takesSets = ({ group, runtime }: PassState): boolean => group.watch === 'watched' && !runtime.observes;
 
 const awaitedBy = ({ waits }: Plan): ReadonlySet<InstanceId> =>
@@ -51,12 +57,12 @@ const nextSets = (
 /** Follows the pending sets, takes those that are due, and expires old ones. It follows the plan, so a call that hangs delays no repair. */
 export const takeSnapshots = async (state: PassState, plan: Plan): Promise<void> => {
   if (!takesSets(state)) return;
-  const expired = (await unlessCallFails(state, followPending(state))) ?? [];
+  const listing = await unlessCallFails(state, followPending(state));
   const now = state.runtime.clock.now();
   const due = nextSets(state, plan).filter(({ at }) => at <= now);
   for (const { member, ...set } of due.slice(0, MAX_SETS))
     if (!hasTimeFor(state, SNAPSHOT_CALL_MS) || !(await takeSet(state, member, set))) return;
-  await deleteExpired(state, expired);
+  if (listing !== undefined) await expireSets(state, listing);
 };
 
 /** @returns `false` if EC2 throttles or does not answer. */
@@ -73,6 +79,7 @@ const takeSet = async (
     const { ids } = answer;
     await saveSnapshots(state, id, {
       pending: [...pending, { at, reason, ids }],
+      isDenied: undefined,
       ...(request && { manual: { at: request.at } }),
     });
     if (reason !== 'scheduled')
@@ -83,10 +90,11 @@ const takeSet = async (
   }
   const failure = answer.reason;
   const isTransient = answer.kind === 'later' || undefined;
+  const isDenied = (!isTransient && wasDenied(state, 'ec2:CreateSnapshots')) || undefined;
   await saveSnapshots(
     state,
     id,
-    request ? { manual: { at: request.at, failure } } : { failure, isTransient },
+    request ? { manual: { at: request.at, failure } } : { failure, isTransient, isDenied },
   );
   if (request !== undefined || known === undefined)
     await publishEvent(state, 'snapshot.failed', `${reason} set of ${logicalId}: ${failure}`, {
@@ -95,48 +103,86 @@ const takeSet = async (
   return answer.kind === 'refused';
 };
 
-/** Records the sets that have ended, also those of terminated members. @returns the snapshots that a completed scheduled set lets expire. */
-const followPending = async (state: PassState): Promise<readonly SnapshotDescription[]> => {
+/** One listing, and the members whose snapshots expire by it. */
+interface Listing {
+  readonly listed: readonly SnapshotDescription[];
+  readonly expiring: readonly InstanceRecord[];
+}
+
+/** Records the sets that have ended, also those of terminated members. A completed scheduled set makes its pet's expiry due. */
+const followPending = async (state: PassState): Promise<Listing | undefined> => {
   const { runtime, group } = state;
   const isOld = ({ at }: { readonly at: Instant }) => runtime.clock.now() - at >= FIRST_LISTING_MS;
-  const open = state.records.filter(({ snapshots }) => snapshots?.pending?.some(isOld));
-  if (open.length === 0 || !hasTimeFor(state, SNAPSHOT_CALL_MS)) return [];
+  const repeated = state.records.filter((it) => (it.snapshots?.expiryAt ?? FAR_AWAY) <= runtime.clock.now());
+  const open = state.records.filter((it) => it.snapshots?.pending?.some(isOld) || repeated.includes(it));
+  if (open.length === 0 || !hasTimeFor(state, SNAPSHOT_CALL_MS)) return undefined;
   const slots = [...new Set(open.map(({ logicalId = '' }) => logicalId))];
   const listed = await runtime.snapshots.ofSets(group.id, { slots });
   const now = runtime.clock.now();
-  const renewed = new Set<string>();
-  for (const { id, logicalId = '', snapshots: before = {} } of open) {
+  const expiring: InstanceRecord[] = [];
+  for (const member of open) {
+    const { id, logicalId = '', snapshots: before = {} } = member;
     const after = afterListing(before, listed, now);
     await saveSnapshots(state, id, after);
     if (after.readyAt !== before.readyAt) state.retryAt = now;
-    if (after.scheduledAt !== before.scheduledAt) renewed.add(logicalId);
+    if (after.scheduledAt !== before.scheduledAt || repeated.includes(member)) expiring.push(member);
     if (after.failure !== undefined && before.failure === undefined)
       await publishEvent(state, 'snapshot.failed', `a set of ${logicalId}: ${after.failure}`, {
         instance: id,
       });
   }
-  const policy = snapshotPolicy(state);
-  return [...renewed].flatMap((slot) => (policy ? expiredSnapshots(policy, slot, listed) : []));
+  return { listed, expiring };
 };
 
-/** The next completed set finds whatever is left, so a deletion is never retried. A user's command ends the deletions at once. */
-const deleteExpired = async (state: PassState, expired: readonly SnapshotDescription[]): Promise<void> => {
+/** One member at most repeats a failed expiry, which is enough for `status` to name the call. The next sets of the others find what is left. */
+const expireSets = async (state: PassState, { listed, expiring }: Listing): Promise<void> => {
+  const wasFailing = state.records.some(({ snapshots }) => snapshots?.expiryAt !== undefined);
+  let failed: InstanceRecord | undefined;
+  for (const member of expiring) {
+    const outcome = await deleteExpired(state, member.logicalId ?? '', listed, { wasFailing });
+    if (outcome === 'failed') failed = member;
+    if (outcome !== 'done') break;
+  }
+  if (expiring.length === 0) return;
+  const expiryAt = state.runtime.clock.now() + EXPIRY_RETRY_MS;
+  for (const { id, snapshots } of state.records)
+    if (id === failed?.id || snapshots?.expiryAt !== undefined)
+      await saveSnapshots(state, id, { expiryAt: id === failed?.id ? expiryAt : undefined });
+};
+
+/** A user's command ends the deletions at once. */
+const deleteExpired = async (
+  state: PassState,
+  slot: string,
+  listed: readonly SnapshotDescription[],
+  { wasFailing }: { readonly wasFailing: boolean },
+): Promise<'done' | 'stopped' | 'failed'> => {
   const { group, revision, runtime } = state;
-  if (freezeInForce(group, runtime.clock.now()) || group.restores?.length) return;
-  // A new pet of the group needs the snapshot that its document names.
-  for (const { id } of expired.filter(
-    (it) => !revision.volumes?.some(({ snapshot }) => snapshot === it.id),
-  )) {
-    if (!hasTimeFor(state, SNAPSHOT_CALL_MS)) return;
-    if ((await runtime.store.read(group.id))?.intent !== group.intent) return;
+  const policy = snapshotPolicy(state);
+  if (!policy || freezeInForce(group, runtime.clock.now()) || group.restores?.length) return 'stopped';
+  // A new pet of the group needs the snapshot that its document names. Those that stay must not use up the limit of one expiry.
+  const staying = new Set(revision.volumes?.flatMap(({ snapshot }) => snapshot ?? []));
+  const deleted = new Set<string>();
+  for (;;) {
+    const expired = expiredSnapshots(policy, slot, listed, staying);
+    const id = expired.find((it) => !deleted.has(it.id))?.id;
+    if (id === undefined) return 'done';
+    if (!hasTimeFor(state, SNAPSHOT_CALL_MS)) return 'stopped';
+    if ((await runtime.store.read(group.id))?.intent !== group.intent) return 'stopped';
     const answer = await runtime.snapshots.remove(id);
-    if (answer.kind === 'taken')
+    if (answer.kind === 'taken') {
       runtime.log.info('a snapshot has expired', { group: group.id, snapshot: id });
-    else if (answer.kind === 'later') return;
-    else
+      deleted.add(id);
+      continue;
+    }
+    if (answer.kind === 'later') return 'failed';
+    const isDenied = wasDenied(state, 'ec2:DeleteSnapshot');
+    if (!isDenied || !wasFailing)
       await publishEvent(state, 'snapshot.failed', `${id} has expired, but stays: ${answer.reason}`, {
         what: id,
       });
+    if (isDenied) return 'failed';
+    staying.add(id);
   }
 };
 
@@ -150,6 +196,7 @@ export const snapshotLookAt = (state: PassState, plan: Plan, now: Instant): Inst
   const listings = state.records.flatMap(({ id, snapshots }) =>
     (snapshots?.pending ?? []).map((set) => listingAt(set, awaited.has(id), now)),
   );
-  const sets = [...firsts, ...nextSets(state, plan).map(({ at }) => at)];
+  const expiries = state.records.flatMap(({ snapshots }) => snapshots?.expiryAt ?? []);
+  const sets = [...firsts, ...expiries, ...nextSets(state, plan).map(({ at }) => at)];
   return Math.min(FAR_AWAY, ...listings, ...sets.map((at) => (at > now ? at : now + NEXT_SETS_MS)));
 };

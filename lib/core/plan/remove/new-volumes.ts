@@ -1,5 +1,6 @@
 import type { Classified } from '../../member/classify.js';
 import { isHeld } from '../../rollout.js';
+import { restoreOf } from '../../volumes/pet-restore.js';
 import { seedSlot } from '../../volumes/restore.js';
 import { type Blocker, deferred } from '../../wait.js';
 import { disksForSlot } from '../capacity/disks-for-slot.js';
@@ -16,6 +17,8 @@ export const keptForVolumes = (situation: Situation, { member }: Classified): Bl
     return undefined;
   // The successor comes from another revision while the rollout is held, and an evacuation is urgent.
   if (isHeld(roll?.rollout) || zones.leaving.has(member.id)) return undefined;
+  // The volumes that a restore brings are not on record until the pet is gone.
+  if (restoreOf(group, slot)) return undefined;
   // A seed founds a cluster, so none is created while a member may still lead.
   if (seedSlot(group, revision) !== undefined) return undefined;
   const disks = disksForSlot(situation, slot, revision);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { startLocalPlane } from '../../../support/local-plane.js';
-import { onEc2, petDocument, TWO_VOLUMES } from '../../../support/scenario/scenario-snapshots.js';
+import { onEc2, petDocument, TWO_VOLUMES } from '../../../support/scenario/pet-data.js';
 import { hasBrowser } from '../support/browser.js';
 import { checkLooks, openConsole } from '../support/plane-console.js';
 
