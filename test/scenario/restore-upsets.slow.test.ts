@@ -1,7 +1,8 @@
 import { EC2ServiceException } from '@aws-sdk/client-ec2';
 import { describe, expect } from 'vitest';
-import { ID, onEc2, type Pets, TWO_VOLUMES, withBadData } from '../support/scenario/pet-data.js';
+import { ID, onEc2, type Pets, petDocument, TWO_VOLUMES, withBadData } from '../support/scenario/pet-data.js';
 import { petStory } from '../support/scenario/scenario-snapshots.js';
+import { stackResource } from '../support/scenario/scenario-stack.js';
 
 const TWO = { volumes: TWO_VOLUMES };
 const NEW_IMAGE = { ImageId: 'ami-0def' };
@@ -199,6 +200,36 @@ describe('a restore', () => {
     await pets.minutes(15);
     expect(pets.served()).toEqual(['good', 'good']);
   });
+});
+
+describe('a pet that a restore has moved', () => {
+  for (const [title, words, moved, key] of [
+    ['zone', '', { subnets: ['subnet-2'] }, 'Instance'],
+    ['logical ID', ' --pet next', { names: ['next'] }, 'Allocation'],
+  ] as const)
+    petStory(
+      `keeps its data and its ${title} in the rollback of the deployment that declares it`,
+      async (pets) => {
+        const before = petDocument();
+        const send = stackResource(pets.world, 'Prod/Db', before, { Wait: 'true' });
+        await send('Create');
+        await pets.minutes(3);
+        const snapshot = pets.snapshots()[0]?.id;
+        await restore(pets, `${snapshot}${words || ' --zone eu-west-1b'}`);
+        expect(await send('Update', { spec: petDocument(moved) })).toMatchObject({ Status: 'SUCCESS' });
+        pets.write('later');
+        if (words === '')
+          await expect(pets.world.api('Group.Rollback', { ID, Confirm: true })).rejects.toThrow(
+            'could not be launched again',
+          );
+        expect(await send('Update', { spec: before, rollsBack: true })).toMatchObject({ Status: 'SUCCESS' });
+        pets.world.others.terminate(pets.instance());
+        await pets.minutes(8);
+        expect(pets.served()).toEqual(['later']);
+        expect(await pets.told('group.not-restored')).toEqual([expect.stringContaining(key)]);
+      },
+      { allows: () => true },
+    );
 });
 
 describe('the wait for a snapshot', () => {

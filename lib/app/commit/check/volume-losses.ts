@@ -25,6 +25,8 @@ export const refillText = ({ quorum }: Revision): string =>
 interface VolumeLoss extends Loss {
   /** The volumes that may have the only copy of the data. */
   readonly onlyCopies: readonly VolumeId[];
+  /** A pet with restored data leaves, and one with older data or none takes its place. */
+  readonly undoesRestore?: boolean;
 }
 
 interface PetVolume {
@@ -140,7 +142,7 @@ const exchanged = (old: DeclaredVolume, { from, to, known }: Edit): readonly Vol
     return [{ entries: [], line, onlyCopies }];
   }
   const line = `${old.mount} will not have its data on ${firstOf(lacking, MAX_LISTED)}: ${stays}`;
-  return [{ entries: slotsOf(held).map(petEntry), line, onlyCopies }];
+  return [{ entries: slotsOf(held).map(petEntry), line, onlyCopies, undoesRestore: restored > 0 }];
 };
 
 /** A new mount hides the files that a remaining volume has below it. */
