@@ -58,10 +58,10 @@ export interface CloudApi {
   };
   /** Ends the software of a running instance; the instance lives on. */
   'Cloud.Kill': { params: { ID: string }; result: unknown };
-  /** Cuts a running instance off the network. */
   /** The host's process id of a real node's init. */
   'Cloud.Node': { params: { ID: string }; result: { Pid: number } };
   'Cloud.Fill': { params: { ID: string; Percent: number }; result: { Mount: string } };
+  /** Cuts a running instance off the network. */
   'Cloud.CutOff': { params: { ID: string }; result: unknown };
   'Cloud.Reconnect': { params: { ID: string }; result: unknown };
   'Cloud.Zones': { params: Record<string, never>; result: { Zones: readonly string[] } };

@@ -41,6 +41,13 @@ describe('rpcTarget', () => {
     expect(slept).toEqual([500]);
   });
 
+  it('gives a change a caller to prove, also if the local user has no name', async () => {
+    const { target, requests } = targetOf(ok({ ID: 'web' }), ok({ Groups: [] }));
+    await target.call('Group.Unwatch', { ID: 'web', RequestId: 'r-1' });
+    await target.call('Group.List', {});
+    expect(requests.map(({ caller }) => caller)).toEqual([{}, undefined]);
+  });
+
   it('retries read-only requests', async () => {
     const { target, requests } = targetOf(lost(), ok({ Groups: [] }));
     await target.call('Group.List', {});
