@@ -3,12 +3,12 @@
 import { expect, it } from 'vitest';
 import type { SpecDocument } from '../../lib/app/api-types.js';
 import type { Json } from '../../lib/core/base/json.js';
-import type { CauseKind } from '../../lib/core/problem/cause.js';
 import { CLUSTER_ADVICE } from '../../lib/core/state/advice/cluster-advice.js';
 import { LEADER_ADVICE } from '../../lib/core/state/advice/leader-advice.js';
 import type { Step, Surroundings } from '../../lib/core/state/advice/step.js';
 import { ADVICE, stepsFor } from '../../lib/core/state/advice/steps-for.js';
 import { flavorRegistry } from '../../lib/flavors/index.js';
+import { storedCause } from '../core/state/stored-causes.js';
 import { POSTGRES_KEYS } from '../support/postgres-group.js';
 import { scenario } from '../support/scenario/scenario.js';
 import { cattle, PET_ADDRESSES, pets } from '../support/scenario/scenario-specs.js';
@@ -111,7 +111,7 @@ const stepsOf = (
         : resource;
       // The count of a rollback is an earlier `Size`, which these pets do not have.
       const count = kind === 'rolled-back' ? undefined : 3;
-      const cause = { kind: kind as CauseKind, resource: named, instances: instance, count, offers };
+      const cause = storedCause(kind, { resource: named, instances: instance, count, offers });
       return stepsFor({ name: 'diverged', why: '', cause, instance, canRollBack: true }, where);
     }),
   );

@@ -101,7 +101,8 @@ scenario(
     await world.advance(240);
     for (const { id, privateIp = '' } of world.members(ID))
       await putParameter(world.cloud, `/holdfast/${world.plane.stack}/${ID}/managers/${id}`, privateIp);
-    await rename(world, (await world.record(ID)).status.problems?.[0]?.cause?.clusterId ?? '');
+    const cause = (await world.record(ID)).status.problems?.[0]?.cause;
+    await rename(world, (cause && 'clusterId' in cause && cause.clusterId) || '');
     await world.settle(ID);
     await world.api('Flavor.RotateTokens', { ID });
     world.others.terminate(lost);

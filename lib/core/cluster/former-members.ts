@@ -1,18 +1,23 @@
 /** Entries of a member list that no instance will ever serve again (docs/internals/protocol/clusters.md#dead-members). */
 
 import type { InstanceId } from '../base/ids.js';
+import type { Cause } from '../problem/cause.js';
 import { type Findings, findingOf } from '../problem/lasting-problems.js';
 import type { Problem } from '../problem/problem.js';
 import { plural } from '../text/plural.js';
 import { type ClusterMember, runsOn } from './cluster.js';
 import { majorityOf } from './quorum-rule.js';
 
-/** The pending or reported problem. Its cause has the members' names as `resource`. */
+/** The pending or reported problem. */
 export const formerMemberFinding = (findings: Findings): Problem | undefined =>
   findingOf(findings, 'dead voter') ?? findingOf(findings, 'member still listed');
 
+/** Returns the cause of that problem, which has the members' names. */
+export const formerMemberCause = (problem: Problem | undefined): Cause<'member-not-removed'> | undefined =>
+  problem?.cause?.kind === 'member-not-removed' ? problem.cause : undefined;
+
 export const isNamedBy = (problem: Problem | undefined, { name }: ClusterMember): boolean =>
-  problem?.cause?.resource?.split(' ').includes(name) === true;
+  formerMemberCause(problem)?.resource.split(' ').includes(name) === true;
 
 /** A voter that does not answer, and is none of these instances. */
 export const isStrayVoter = (

@@ -3,7 +3,7 @@
 import { getAt } from '../base/json-path.js';
 import { openCopy } from '../member/copy.js';
 import { type InstanceRecord, isPresent, wasHealthy } from '../member/instance.js';
-import type { Cause } from '../problem/cause.js';
+import type { MoveFacts } from '../problem/cause-facts/shard-facts.js';
 import type { Revision } from '../spec/group-spec.js';
 import { returningPlaces } from '../volumes/returning.js';
 import { type ClusterView, isWaitingIn, runsOn } from './cluster.js';
@@ -36,10 +36,7 @@ export const isDeclared = ({ allocation }: Revision['spec'], { logicalId }: Inst
   allocation.kind === 'logicalIds' && allocation.logicalIds.some((id) => id === logicalId);
 
 /** For the cause of a move: the key of the group's network interfaces, if it no longer names one for the member. */
-export const removedInterface = (
-  { spec, interfaces }: Revision,
-  { logicalId }: InstanceRecord,
-): Pick<Cause, 'key'> =>
+export const removedInterface = ({ spec, interfaces }: Revision, { logicalId }: InstanceRecord): MoveFacts =>
   interfaces === undefined ||
   logicalId === undefined ||
   getAt(spec.instance.properties, ['NetworkInterfaceIds', logicalId])

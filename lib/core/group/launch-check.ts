@@ -1,6 +1,6 @@
 import type { Instant, LogicalId } from '../base/ids.js';
 import { type Now, reached } from '../base/plan-clock.js';
-import type { Cause } from '../problem/cause.js';
+import { type Cause, causeKey, causeResource } from '../problem/cause.js';
 
 /** Why EC2 would refuse a group's launches. */
 export interface LaunchRefusal {
@@ -73,4 +73,12 @@ const identityOf = ({
   slot,
   confirmed,
 }: NonNullable<LaunchCheck['refusal']>): string =>
-  JSON.stringify([cause.kind, cause.key, cause.resource, extent, missingSubnets, slot, confirmed]);
+  JSON.stringify([
+    cause.kind,
+    causeKey(cause),
+    causeResource(cause),
+    extent,
+    missingSubnets,
+    slot,
+    confirmed,
+  ]);

@@ -2,7 +2,9 @@ import { type InstanceRecord, lackedVolumeQuota, volumeWait } from '../member/in
 import type { Cause } from './cause.js';
 
 /** A failure of a new member that any revision would have. */
-export const causeOutsideConfig = (member: InstanceRecord | undefined): Cause | undefined => {
+export const causeOutsideConfig = (
+  member: InstanceRecord | undefined,
+): Cause<'volume-stuck' | 'resource-quota-full'> | undefined => {
   if (member === undefined) return undefined;
   const { disks } = member;
   const hasFailed = disks?.since === undefined && (disks?.why === 'stuck' || disks?.why === 'refused');

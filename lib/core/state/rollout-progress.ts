@@ -4,7 +4,8 @@ import type { Instant } from '../base/ids.js';
 import { type InstanceRecord, isPresent } from '../member/instance.js';
 import { type InForce, isOutdated } from '../member/outdated.js';
 import type { Order } from '../order.js';
-import type { Cause } from '../problem/cause.js';
+import type { CommonCauseFacts } from '../problem/cause.js';
+import type { StuckObstacle } from '../problem/cause-facts/stuck-facts.js';
 import type { Rollout } from '../rollout.js';
 import type { GroupSpec } from '../spec/group-spec.js';
 
@@ -12,7 +13,7 @@ import type { GroupSpec } from '../spec/group-spec.js';
 const PATIENCE = 2;
 
 /** The obstacle of a rollout, for the advice. `why` is set if the rollout's own wait may not name it. */
-export type Obstacle = Pick<Cause, 'stuckOn' | 'resource' | 'calls'> & { readonly why?: string };
+export type Obstacle = StuckObstacle & Pick<CommonCauseFacts, 'calls'> & { readonly why?: string };
 
 /** The furthest point that a running rollout has reached. Its own counts fall and rise again with each retry. */
 export interface RolloutProgress {

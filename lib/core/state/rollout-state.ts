@@ -1,6 +1,7 @@
 import type { Instant } from '../base/ids.js';
 import type { GroupRecord } from '../group/group-record.js';
 import type { GroupStatus } from '../group/group-status.js';
+import type { Cause } from '../problem/cause.js';
 import type { Problem } from '../problem/problem.js';
 import { causeOf } from '../problem/problem.js';
 import { isWithdrawn } from '../revision/revision-standing.js';
@@ -37,12 +38,13 @@ export const rolloutState = (
   const stuck = status !== 'stopped' && found.name !== 'awaiting approval';
   const back = 'why' in rollbackTarget(group) ? {} : { canRollBack: true as const };
   // The withdrawn release had replaced every member, so the verified ones are new.
+  const given = causeOf(found);
   const targetWorks =
-    found.name === 'rollout failed' &&
+    given.kind === 'rollout-failed' &&
     rollout.isRollback &&
     rollout.replaced > 0 &&
     isWithdrawn(group, rollout.from);
-  const cause = targetWorks && { cause: { ...causeOf(found), targetWorks } };
+  const cause = targetWorks && { cause: { ...given, targetWorks } };
   const why = isHeld(rollout) ? withFallback(group, found.why) : found.why;
   return { rollout: { status, stuck, problem: { ...found, why, ...back, ...cause } } };
 };
@@ -58,7 +60,11 @@ const withFallback = (group: GroupRecord, why: string): string => {
 const progressText = ({ to, replaced, total }: Rollout): string =>
   `revision ${to}: ${replaced} of ${total} done`;
 
-const failureDetails = (rollout: Rollout): Pick<Problem, 'why' | 'instance' | 'cause'> => {
+interface Culprit extends Pick<Problem, 'instance'> {
+  readonly cause?: Cause<'rollout-failed' | 'rolled-back'>;
+}
+
+const failureDetails = (rollout: Rollout): Culprit & Pick<Problem, 'why'> => {
   const failure = failureOf(rollout) ?? { revision: rollout.to, why: rollout.reason };
   return { why: `${blameText(failure)}: ${failure.why}`, ...culprit(rollout, failure) };
 };
@@ -70,14 +76,11 @@ const withKeptSize = ({ history, declared }: GroupRecord, details: ReturnType<ty
   return {
     ...details,
     why: `${details.why}; the rollback kept the size at ${declared}, and the restored revision had ${count}`,
-    cause: { kind: 'rolled-back' as const, ...details.cause, count },
+    cause: { ...details.cause, kind: 'rolled-back' as const, count },
   };
 };
 
-const culprit = (
-  { status }: Rollout,
-  { instance, agent, drain }: FailureCause,
-): Pick<Problem, 'instance' | 'cause'> => ({
+const culprit = ({ status }: Rollout, { instance, agent, drain }: FailureCause): Culprit => ({
   ...(instance && { instance }),
   ...((agent || drain) && {
     cause: {
@@ -88,16 +91,15 @@ const culprit = (
 });
 
 const stuckProblem = (rollout: Rollout, progress: RolloutProgress | undefined): Problem | undefined => {
-  const { stuckSince: since, obstacle: { why, ...obstacle } = {} } =
-    unchangedProgress(progress, rollout) ?? {};
+  const { stuckSince: since, obstacle } = unchangedProgress(progress, rollout) ?? {};
   if (since === undefined) return undefined;
   // Without an obstacle, a rollout lacks only the execution that these calls start.
-  const unstarted = obstacle.stuckOn === undefined && { calls: 'events:PutEvents states:StartExecution' };
+  const { why, ...facts } = obstacle ?? { why: undefined, calls: 'events:PutEvents states:StartExecution' };
   const waits = rollout.waitsFor || rollout.reason;
   return {
     name: 'rollout stuck',
     why: `${progressText(rollout)}; ${waits}${why === undefined || repeats(waits, why) ? '' : `; last attempt: ${why}`}`,
-    cause: { kind: 'rollout-stuck', ...obstacle, ...unstarted, since },
+    cause: { kind: 'rollout-stuck', ...facts, since },
   };
 };
 

@@ -24,14 +24,13 @@ export const serviceLoss = (facts: Facts): { readonly isDown: boolean; readonly 
 };
 
 /** Why the quorum is lost. The cluster's own reason is a survivor's, so the members that have failed come first. */
-export const quorumLossText = ({ quorumLost, quorumCause }: GroupStatus): string | undefined => {
+export const quorumLossText = ({ quorumLost, quorumCause: cause }: GroupStatus): string | undefined => {
   if (quorumLost === undefined) return undefined;
-  const { kind, instances, unreached } = quorumCause ?? {};
-  const named = instances && firstOf(instances.split(' '), 5);
+  const named = (instances: string) => firstOf(instances.split(' '), 5);
   return [
-    kind === 'quorum-lost' && named && `no server answers on ${named}`,
-    kind === 'quorum-lost' && unreached && `no answer from ${unreached}`,
-    kind === 'majority-stopped' && named && `stopped: ${named}`,
+    cause?.kind === 'quorum-lost' && cause.instances && `no server answers on ${named(cause.instances)}`,
+    cause?.kind === 'quorum-lost' && cause.unreached && `no answer from ${cause.unreached}`,
+    cause?.kind === 'majority-stopped' && cause.instances && `stopped: ${named(cause.instances)}`,
     quorumLost,
   ]
     .filter(Boolean)

@@ -3,8 +3,8 @@ import { stepView } from '../../../lib/app/views/problem-views.js';
 import { COMMANDS } from '../../../lib/cli/commands/index.js';
 import { readCommandLine } from '../../../lib/cli/program.js';
 import { addressSteps } from '../../../lib/cli/target/address-steps.js';
-import type { CauseKind } from '../../../lib/core/problem/cause.js';
 import { ADVICE, stepsFor } from '../../../lib/core/state/advice/steps-for.js';
+import { storedCause } from './stored-causes.js';
 
 const instance = 'i-0a1b2c3d4e5f60001';
 const TARGETS = [
@@ -13,10 +13,10 @@ const TARGETS = [
 ] as const;
 
 /** The advice for every cause, on each kind of control plane. */
-const CASES = (Object.keys(ADVICE) as CauseKind[]).flatMap((kind) =>
+const CASES = Object.keys(ADVICE).flatMap((kind) =>
   TARGETS.flatMap((target) =>
     [true as const, undefined].map((canRollBack) => {
-      const cause = { kind, resource: 'thing', instances: instance, count: 3 };
+      const cause = storedCause(kind, { resource: 'thing', instances: instance, count: 3 });
       const steps = stepsFor(
         { name: 'diverged', why: '', cause, instance, canRollBack },
         { group: 'web', now: 0 },

@@ -11,7 +11,7 @@ const PARTITION: Problem = { ...LOST, cause: { kind: 'quorum-lost', count: 3 } }
 const IMAGE: Problem = {
   name: 'launches failing',
   why: 'ami-1 is gone',
-  cause: { kind: 'image-missing', resource: 'ami-1' },
+  cause: { kind: 'image-missing', resource: 'ami-1', key: 'Instance.Properties.RunInstancesInput.ImageId' },
 };
 const SOLD_OUT: Problem = {
   name: 'no capacity',

@@ -8,6 +8,9 @@ it.each([
   [undefined, /; waiting for its turn$/],
 ])('names the last attempt of a stuck rollout, if it has one: %s', (why, text) => {
   const [group, rollout, now] = [groupOf(), rolloutOf({ waitsFor: 'waiting for its turn' }), NOON + 5 * HOUR];
-  const progress = { ...rolloutProgress(group, rollout, revisionOf().spec, [], now), obstacle: { why } };
+  const progress = {
+    ...rolloutProgress(group, rollout, revisionOf().spec, [], now),
+    obstacle: { stuckOn: 'quorum' as const, why },
+  };
   expect(rolloutState(group, rollout, progress, now).rollout?.problem?.why).toMatch(text);
 });

@@ -54,16 +54,13 @@ const EPISODES: Readonly<Record<keyof typeof WEIGHTS, Episode>> = {
   damaged: async (it, member) => {
     it.facts.damaged.add(volumeOf(it, member).id);
     it.models.replication.damage(member.id);
-    await expectWithin(
-      it,
-      1_800,
-      'bad data',
-      'no volume was named',
-      () => finding(it, 'volume suspect')?.cause?.canCopy,
-    );
+    await expectWithin(it, 1_800, 'bad data', 'no volume was named', () => {
+      const { cause } = finding(it, 'volume suspect') ?? {};
+      return cause?.kind === 'bad-data' && cause.canCopy;
+    });
     await it.within(it.luck.upTo(300));
     const { cause, instance } = finding(it, 'volume suspect') ?? {};
-    if (cause?.resource === undefined) throw new Violation('bad data', 'the volume is no longer named');
+    if (cause?.kind !== 'bad-data') throw new Violation('bad data', 'the volume is no longer named');
     await giveUp(it, cause.resource);
     if (instance === undefined) return;
     it.facts.named.add(instance);
@@ -155,7 +152,10 @@ const staleFirst = async (it: UnderTest, stale: InstanceSight, letStaleIn: () =>
 };
 
 const recoverAsOffered = async (it: UnderTest): Promise<void> => {
-  const offered = () => it.record()?.status.quorumCause?.survivor ?? '';
+  const offered = () => {
+    const cause = it.record()?.status.quorumCause;
+    return (cause && 'survivor' in cause && cause.survivor) || '';
+  };
   await expectWithin(it, 1_200, 'repair', 'no survivor was offered', offered);
   await it.within(60);
   const sets = it.models.replication.sets().length;

@@ -1,4 +1,5 @@
 import { groupId } from '../../../lib/core/base/ids.js';
+import { causeResource } from '../../../lib/core/problem/cause.js';
 import { findingOf } from '../../../lib/core/problem/lasting-problems.js';
 import type { Models } from '../../../lib/local/models/index.js';
 import type { Nodes } from '../../../lib/local/ssm/commands.js';
@@ -107,7 +108,7 @@ export const witnessLeader = (world: SimulatedWorld, { replication }: Models, fa
     if (general) throw new Violation('general', `${general.rule}: ${general.message}`);
     const { status = {} } = world.planes.one.table.groups.get(groupId(ID)) ?? {};
     const suspect = findingOf(status, 'volume suspect');
-    if (suspect && !facts.damaged.has(suspect.cause?.resource ?? ''))
+    if (suspect && !facts.damaged.has(causeResource(suspect.cause) ?? ''))
       throw new Violation('bad data', suspect.why);
     if (admittedAlone)
       throw new Violation('empty member', `${admittedAlone} was admitted while no member led`);

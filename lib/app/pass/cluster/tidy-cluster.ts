@@ -5,7 +5,7 @@ import {
   runsOn,
   withoutMembers,
 } from '../../../core/cluster/cluster.js';
-import { formerMemberFinding, isNamedBy } from '../../../core/cluster/former-members.js';
+import { formerMemberCause, formerMemberFinding, isNamedBy } from '../../../core/cluster/former-members.js';
 import { freezeInForce } from '../../../core/group/freeze.js';
 import type { EventName } from '../../../core/group/group-event.js';
 import { lastMessage } from '../../../core/text/last-line.js';
@@ -59,7 +59,7 @@ export const tidyCluster = async (state: PassState): Promise<void> => {
     dropFromView(state, silent);
     const known = formerMemberFinding(group.status);
     // A removal without effect is repeated, and is no news.
-    if (known?.cause?.wasRemoved && silent.every((member) => isNamedBy(known, member))) return;
+    if (formerMemberCause(known)?.wasRemoved && silent.every((member) => isNamedBy(known, member))) return;
     if (known && !group.status.pending?.includes(known)) state.retryAt ??= runtime.clock.now() + CONFIRM_MS;
     return publish('cluster.tidied', `removed ${names} from the member list: its instance is terminated`);
   }

@@ -8,6 +8,7 @@ import { classify } from '../../../core/member/classify.js';
 import type { InstanceRecord } from '../../../core/member/instance.js';
 import { outOfServiceNow } from '../../../core/member/set-aside.js';
 import type { DeregistrationRefusal, DrainOrder } from '../../../core/order.js';
+import { causeResource } from '../../../core/problem/cause.js';
 import { findingOf } from '../../../core/problem/lasting-problems.js';
 import { type Problem, worstFirst } from '../../../core/problem/problem.js';
 import { targetGroupName } from '../../../core/text/target-group-name.js';
@@ -44,7 +45,7 @@ export const keepableMembers = (
 /** The reported refusal, unless its target group is no longer declared. */
 const knownRefusal = ({ group, revision }: PassState): Problem | undefined => {
   const problem = findingOf(group.status, NAME);
-  return revision.targetGroups?.includes(problem?.cause?.resource ?? '') ? problem : undefined;
+  return revision.targetGroups?.includes(causeResource(problem?.cause) ?? '') ? problem : undefined;
 };
 
 const pause = (state: PassState): Problem | undefined => {
@@ -54,7 +55,7 @@ const pause = (state: PassState): Problem | undefined => {
 
 /** The target group that has refused last comes first, so that a retry takes the member out of no other. */
 export const refusingFirst = (state: PassState, arns: readonly string[]): readonly string[] => {
-  const last = knownRefusal(state)?.cause?.resource;
+  const last = causeResource(knownRefusal(state)?.cause);
   return [...arns.filter((arn) => arn === last), ...arns.filter((arn) => arn !== last)];
 };
 

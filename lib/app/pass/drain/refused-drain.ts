@@ -134,7 +134,7 @@ export const drainProblem = (
   const [failure] = drains.flatMap(({ callFailure }) => callFailure ?? []);
   if (failure !== undefined)
     return known || now >= failure.since + BRIEF_MS ? problemOf(state, failure) : undefined;
-  if (known?.cause === undefined || drains.every(({ attempted }) => attempted)) return undefined;
+  if (known?.cause?.kind !== 'drain-refused' || drains.every(({ attempted }) => attempted)) return undefined;
   const { retryAt: _, ...cause } = known.cause;
   return { ...known, cause };
 };

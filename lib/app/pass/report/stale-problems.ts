@@ -1,9 +1,9 @@
 import type { InstanceId, Instant } from '../../../core/base/ids.js';
 import { releaseOf, releaseTime } from '../../../core/cluster/stale-members.js';
 import { leastStale } from '../../../core/cluster/survivors.js';
-import type { Cause } from '../../../core/problem/cause.js';
+import { type Cause, causeResource } from '../../../core/problem/cause.js';
 import type { Problem } from '../../../core/problem/problem.js';
-import { quorumLossCause } from '../../../core/state/cluster-problems.js';
+import { type QuorumLossCause, quorumLossCause } from '../../../core/state/cluster-problems.js';
 import { newestVolumes, recencyAt, recencyOf, removedCopy } from '../../../core/volumes/newest-data.js';
 import { placesWithData } from '../../../core/volumes/returning.js';
 import { volumeList } from '../../../core/volumes/stale-loss.js';
@@ -35,7 +35,10 @@ export const staleCause = (state: PassState, id: InstanceId | undefined): Cause 
 };
 
 /** Adds the old copies from which a cluster can be recovered, unless a member has started with a complete one. */
-export const withOldCopies = (state: PassState, cause: Cause): Cause => {
+export const withOldCopies = <Given extends QuorumLossCause | Cause<'stale-data' | 'volume-lost'>>(
+  state: PassState,
+  cause: Given,
+): Given => {
   const { group, revision, runtime, records, cluster, probed } = state;
   const data = memberDataIn(probed?.notes ?? new Map());
   if (cluster?.kind === 'read' || [...data.values()].some(({ role }) => role === 'voter')) return cause;
@@ -56,19 +59,28 @@ export const withOldCopies = (state: PassState, cause: Cause): Cause => {
 /** The cause of a lost quorum. Waiting cannot help once every member with data has answered that it is old. */
 export const lossCause = (state: PassState): Cause => {
   const { group, revision, records, probed } = state;
-  const { resource, ...cause } = withOldCopies(state, quorumLossCause(state));
+  const cause = withOldCopies(state, quorumLossCause(state));
+  const { survivor } = cause;
   const data = memberDataIn(probed?.notes ?? new Map());
   const stale = records.filter(({ id }) => data.get(id)?.role === 'stale');
   const newest = newestVolumes(group, revision).map(({ slot }) => slot);
   const awaited = (newest.length > 0 ? newest : [...placesWithData(group, revision)]).filter(
     (slot) => !stale.some(({ logicalId }) => logicalId === slot),
   );
-  if (cause.survivor !== undefined && awaited.length === 0) return { ...cause, kind: 'only-old-data' };
+  if (survivor !== undefined && awaited.length === 0)
+    return { ...withoutResource(cause), kind: 'only-old-data', survivor };
   if (cause.kind === 'quorum-lost' && cause.instances !== undefined) {
     const { plugin, properties } = revision.spec.flavor;
     const unit = state.runtime.flavors.find(plugin)?.serverUnit?.(properties);
     return { ...cause, ...(unit && { unit }) };
   }
+  const resource = causeResource(cause);
   // The successor of a waiting member would wait too.
-  return resource === undefined || stale.some(({ id }) => id === resource) ? cause : { ...cause, resource };
+  return resource === undefined || stale.some(({ id }) => id === resource) ? withoutResource(cause) : cause;
+};
+
+const withoutResource = (cause: QuorumLossCause): QuorumLossCause => {
+  if (cause.kind !== 'no-leader' && cause.kind !== 'all-terminated') return cause;
+  const { resource: _, ...rest } = cause;
+  return rest;
 };

@@ -46,7 +46,11 @@ export const refusalCause = ({ subject, class: known }: Refusal, revision: Revis
   }
 };
 
-const cause = (kind: Cause['kind'], key: string, named?: Json): Cause => {
+const cause = (
+  kind: 'alias-outdated' | 'image-missing' | 'launch-refused' | 'resource-missing',
+  key: string,
+  named?: Json,
+): Cause => {
   const resource = textIn(named);
   return { kind, key: `Instance.Properties.${key}`, ...(resource === undefined ? {} : { resource }) };
 };

@@ -8,7 +8,7 @@ import type { Situation } from '../facts/situation.js';
 /** The additions to a full disk's problem that say how large its volume is, and why growth has not ended it. */
 export interface GrowthState {
   readonly note?: string;
-  readonly cause?: Partial<Cause>;
+  readonly cause?: Partial<Pick<Cause<'disk-not-grown'>, 'kind' | 'key' | 'retryAt'>>;
 }
 
 export const growthState = (

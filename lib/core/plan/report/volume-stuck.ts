@@ -77,7 +77,10 @@ const awaitedBy = ({ group, observed }: Situation, member: InstanceRecord): read
   );
 };
 
-const causeOf = (situation: Situation, volumes: readonly VolumeDescription[]): Cause => {
+const causeOf = (
+  situation: Situation,
+  volumes: readonly VolumeDescription[],
+): Cause<'volume-stuck' | 'volume-conflict' | 'frozen'> => {
   const { group, members, now } = situation;
   const attachments = volumes.flatMap(({ id, attachments }) =>
     attachments.map((it) => ({ ...it, volume: id })),

@@ -1,11 +1,21 @@
 import type { CauseKind } from '../../problem/cause.js';
-import { change, checkMembers, type Incident, losing, next, run, type Step, wait } from './step.js';
+import {
+  change,
+  checkMembers,
+  type Incident,
+  type IncidentOf,
+  losing,
+  next,
+  run,
+  type Step,
+  wait,
+} from './step.js';
 
 const RESTORE = 'Flavor.Properties.Restore';
 const PAGE = 'docs/tasks/postgres-restore.md#restore-to-a-point-in-time';
 
 /** Only the first founder creates or restores the database, so no replacement of an instance repeats that. */
-const foundAgain = (it: Incident, precondition: string, correction: string): readonly Step[] => [
+const foundAgain = (it: IncidentOf<CauseKind>, precondition: string, correction: string): readonly Step[] => [
   losing(
     run(`group destroy ${it.group}`, 'ends this attempt'),
     precondition,
@@ -21,7 +31,7 @@ const foundAgain = (it: Incident, precondition: string, correction: string): rea
   ),
 ];
 
-const failedFounding = (it: Incident): readonly Step[] =>
+const failedFounding = (it: IncidentOf<CauseKind>): readonly Step[] =>
   it.cluster?.archive === 'restoring'
     ? [
         checkMembers(it),
@@ -40,13 +50,13 @@ const failedFounding = (it: Incident): readonly Step[] =>
         ...foundAgain(it, 'a member has failed for good', 'correct the image or Version'),
       ];
 
-const slowRestore = (it: Incident): readonly Step[] => [
+const slowRestore = (it: IncidentOf<'copy-slow'>): readonly Step[] => [
   wait('a restore takes as long as its base backup and its WAL need, and nothing terminates it'),
   checkMembers(it),
   ...foundAgain(it, 'the restore makes no progress', 'choose a faster instance type or volume'),
 ];
 
-const restoreArchive = (it: Incident): readonly Step[] => [
+const restoreArchive = (it: Incident, from: string): readonly Step[] => [
   checkMembers(it),
   losing(
     run(`group destroy ${it.group}`, 'gives the cluster up'),
@@ -56,7 +66,7 @@ const restoreArchive = (it: Incident): readonly Step[] => [
   next(
     change(
       'document',
-      `rename the volume, set ${RESTORE} to {"From": "${it.resource}"}, and commit the document (${PAGE})`,
+      `rename the volume, set ${RESTORE} to {"From": "${from}"}, and commit the document (${PAGE})`,
     ),
   ),
 ];
@@ -64,10 +74,11 @@ const restoreArchive = (it: Incident): readonly Step[] => [
 const OF_FOUNDING: readonly CauseKind[] = ['never-healthy', 'health-unknown', 'never-founded'];
 
 /** The steps for a cluster with an archive, where they differ from those of their cause. */
-export const archiveSteps = (it: Incident): readonly Step[] | undefined => {
+export const archiveSteps = (it: IncidentOf<CauseKind>): readonly Step[] | undefined => {
   const archive = it.cluster?.archive;
   if (archive === undefined) return undefined;
-  if (it.kind === 'all-terminated') return it.resource === undefined ? undefined : restoreArchive(it);
+  if (it.kind === 'all-terminated')
+    return it.resource === undefined ? undefined : restoreArchive(it, it.resource);
   if (archive === 'restoring' && it.kind === 'disk-too-small')
     return [
       checkMembers(it),

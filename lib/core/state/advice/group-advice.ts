@@ -7,6 +7,7 @@ import {
   edit,
   events,
   type Incident,
+  type IncidentOf,
   inspect,
   losing,
   next,
@@ -25,7 +26,7 @@ import { stuckSteps } from './stuck-advice.js';
 const correctConfig = (it: Incident) =>
   edit(it, 'Instance.Properties', 'correct what the failed revision changed, here or in Flavor');
 
-const restoreSize = ({ group, count }: Incident) =>
+const restoreSize = ({ group, count }: IncidentOf<'rolled-back'>) =>
   count !== undefined &&
   next(
     run(
@@ -35,7 +36,7 @@ const restoreSize = ({ group, count }: Incident) =>
   );
 
 /** The first step for a rollout that failed in an old member's drain. */
-const fixDrain = ({ agent, stuckOn, instance }: Incident) =>
+const fixDrain = ({ agent, stuckOn, instance }: IncidentOf<'rollout-failed' | 'rolled-back'>) =>
   agent
     ? repairAgent(agent)
     : stuckOn === 'drain' &&
@@ -129,11 +130,7 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
       'volume',
       "if EC2's error names a policy or a quota, allow Holdfast's role ec2:ModifyVolume or raise the quota",
     ),
-    edit(
-      it,
-      it.key ?? 'Instance.Properties.Volumes',
-      'if it names a value, correct that; a new revision is tried at once',
-    ),
+    edit(it, it.key, 'if it names a value, correct that; a new revision is tried at once'),
     waitForRetry(it),
   ],
   'load-unknown': (it) => [
@@ -155,9 +152,7 @@ export const GROUP_ADVICE: Advice<GroupCause> = {
     ),
     edit(it, 'Scaling.Rules', 'name alarms that have data, or use Scaling.Track'),
   ],
-  'at-maximum': (it) => [
-    edit(it, it.key ?? 'Scaling.Max', `raise the maximum to ${it.count}, if you accept the cost`),
-  ],
+  'at-maximum': (it) => [edit(it, it.key, `raise the maximum to ${it.count}, if you accept the cost`)],
   'differs-from-file': ({ group }) => [
     inspect(`group inspect ${group}`, 'shows the live values'),
     change(

@@ -13,6 +13,7 @@ import {
   edit,
   events,
   type Incident,
+  type IncidentOf,
   inspect,
   losing,
   next,
@@ -37,7 +38,7 @@ const waitForQuiet = ({ retryAt }: Incident) =>
 
 const waitForStable = next(wait(`the warning ends after ${SERIES_GAP_MINUTES} minutes without a failure`));
 
-const restoreChecks = ({ unreached, instance }: Incident) =>
+const restoreChecks = ({ unreached, instance }: IncidentOf<'health-unknown'>) =>
   unreached === undefined
     ? change('instance', `fix what the check of ${instance} reports`)
     : change(
@@ -46,9 +47,10 @@ const restoreChecks = ({ unreached, instance }: Incident) =>
       );
 
 /** Only stop protection has a key in documents. */
-const protectionOf = ({ key }: Incident) => (key === undefined ? 'termination' : 'stop');
+const protectionOf = ({ key }: IncidentOf<'termination-refused'>) =>
+  key === undefined ? 'termination' : 'stop';
 
-const removeProtection = (it: Incident) =>
+const removeProtection = (it: IncidentOf<'termination-refused'>) =>
   losing(
     change(
       'protection',
@@ -59,14 +61,14 @@ const removeProtection = (it: Incident) =>
     'its data outside Volumes',
   );
 
-const preserveVolume = (it: Incident, device: string) =>
+const preserveVolume = (it: IncidentOf<'termination-refused'>, device: string) =>
   change(
     'volume',
     `clear DeleteOnTermination of ${device} yourself, or allow Holdfast's role ec2:ModifyInstanceAttribute`,
-    ec2(it, preserveArguments(it.resource ?? '', device)),
+    ec2(it, preserveArguments(it.resource, device)),
   );
 
-const replaceEarly = ({ group, instances }: Incident) =>
+const replaceEarly = ({ group, instances }: IncidentOf<'retirement-scheduled' | 'reboot-scheduled'>) =>
   losing(
     run(
       `group destroy-instance ${group} ${instances}`,
@@ -92,7 +94,6 @@ const rollBackKept = (it: Incident) => {
 
 export const MEMBER_ADVICE: Advice<MemberCause> = {
   'members-failing': (it) => [fixTargetCheck(it), checkMembers(it), fixCommonCause],
-  // `retryAt`: stand-ins work, and the next repair passes the breaker then.
   'many-failures': (it) => [
     !it.canRollBack && fixTargetCheck(it),
     unhealthy(it),
@@ -104,10 +105,9 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     rollBackKept(it),
     overrideBreaker(it),
   ],
-  // `count`: the failed members that an evacuation would move. `since`: when the breaker opened.
   'zone-failing': (it) => [
     unhealthy(it),
-    Boolean(it.count) &&
+    it.count > 0 &&
       run(
         `evacuate --zone ${it.resource} --reason failing`,
         'moves all groups out of the zone for four hours',
@@ -118,7 +118,6 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     ),
     it.since !== undefined && overrideBreaker(it),
   ],
-  // `retryAt`: the key is set, and the next move waits until then.
   'one-zone': (it) =>
     it.retryAt === undefined
       ? [
@@ -225,17 +224,17 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
   'target-group-unused': (it) => [
     change(
       'load-balancer',
-      `enable the zone ${it.zone ?? 'of the instances'} on the load balancer${it.key === undefined ? `, or add a listener rule that forwards to target group ${targetGroupName(it.resource ?? '')}` : ''}`,
+      `enable the zone ${it.zone ?? 'of the instances'} on the load balancer${it.key === undefined ? `, or add a listener rule that forwards to target group ${targetGroupName(it.resource)}` : ''}`,
     ),
     rollBack(it),
     it.key === undefined
       ? edit(it, 'Instance.Properties.TargetGroupARNs', `remove or replace ${it.resource}`)
-      : edit(it, it.key, `remove the subnets in ${it.zone}`),
+      : edit(it, it.key, `remove the subnets in ${it.zone ?? 'that zone'}`),
   ],
   'target-group-failing': (it) => [
     change(
       'target-group',
-      `let Holdfast's role read target group ${targetGroupName(it.resource ?? '')} and register targets, and enable its health checks; in an outage of the load balancer's API, wait`,
+      `let Holdfast's role read target group ${targetGroupName(it.resource)} and register targets, and enable its health checks; in an outage of the load balancer's API, wait`,
     ),
     rollBack(it),
     edit(
@@ -259,7 +258,6 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     events(it),
   ],
   // EC2 User Guide, "Delayed instance termination" (EC2 forces it after several hours) and "Methods for terminating an instance".
-  // `resource`: the logical ID that has no instance meanwhile.
   'instance-hanging': (it) => {
     const patience = wait(`Holdfast continues when ${it.plugin ?? 'EC2'} has finished`);
     const skips = it.resource !== undefined && it.plugin === undefined;
@@ -286,7 +284,7 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
     describe(it),
     terminate(it, 'you do not need it'),
   ],
-  // `key` is set if `Lifetime` replaces them. A start moves an instance to new hardware (EC2 User Guide, "Instance retirement").
+  // A start moves an instance to new hardware (EC2 User Guide, "Instance retirement").
   'retirement-scheduled': (it) => [
     it.key !== undefined &&
       wait('Holdfast replaces them one at a time, when the window and the budget allow it'),
@@ -317,6 +315,7 @@ export const MEMBER_ADVICE: Advice<MemberCause> = {
   ],
   'tags-lost': (it) => {
     const { instances, resource: stack, group } = it;
+    if (instances === undefined || stack === undefined) return [describe(it)];
     const tags = `Key=${STACK_TAG},Value=${stack} Key=${GROUP_TAG},Value=${group}`;
     return [
       change(

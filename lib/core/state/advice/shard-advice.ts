@@ -1,4 +1,5 @@
 import type { ShardCause } from '../../problem/cause.js';
+import type { MoveFacts } from '../../problem/cause-facts/shard-facts.js';
 import {
   type Advice,
   change,
@@ -15,7 +16,7 @@ import {
 } from './step.js';
 
 /** A stack that has removed a member's interface has also removed the permission to launch on it, and cannot adopt it again. */
-const addRoom = (it: Incident): Step =>
+const addRoom = (it: Incident & MoveFacts): Step =>
   it.inStack && it.key !== undefined
     ? change(
         'stack',

@@ -1,6 +1,6 @@
 import type { Instant } from '../../base/ids.js';
 import type { KeptByHolds, StatusReport } from '../../group/group-status.js';
-import type { Cause } from '../../problem/cause.js';
+import type { CauseFacts, CauseKind, CommonCauseFacts } from '../../problem/cause.js';
 import type { Problem } from '../../problem/problem.js';
 
 /** One thing that an operator can do about a problem. */
@@ -19,9 +19,9 @@ export interface Step {
   readonly risk?: { readonly precondition: string; readonly loses: string; readonly keepsVolumes?: true };
 }
 
-/** The facts that advice is computed from. */
+/** The facts that the advice for any cause can use. */
 export interface Incident
-  extends Cause,
+  extends CommonCauseFacts,
     Pick<Problem, 'instance' | 'canRollBack'>,
     Pick<StatusReport, 'cluster'> {
   readonly group: string;
@@ -39,16 +39,24 @@ export interface Incident
   readonly isBlocked?: boolean;
 }
 
+/** An incident whose cause has one of these kinds, with the facts of that kind. */
+export type IncidentOf<Kind extends CauseKind> = {
+  [Each in Kind]: { readonly kind: Each } & Incident & CauseFacts[Each];
+}[Kind];
+
 /** The facts of an incident that are the same for all problems of a group. */
 export type Surroundings = Pick<
   Incident,
   'group' | 'plugin' | 'now' | 'needsSignatures' | 'kept' | 'cluster' | 'inStack'
 >;
 
-/** The steps for each cause, safest first. A step that does not apply is `undefined` or `false`. */
-export type Advice<Kind extends string> = Readonly<
-  Record<Kind, (incident: Incident) => readonly (Step | undefined | false)[]>
->;
+/** Steps, safest first. A step that does not apply is `undefined` or `false`. */
+export type PossibleSteps = readonly (Step | undefined | false)[];
+
+/** The steps for each kind of cause. */
+export type Advice<Kind extends CauseKind> = {
+  readonly [Each in Kind]: (incident: IncidentOf<Each>) => PossibleSteps;
+};
 
 export const run = (command: string, does: string): Step => ({
   kind: 'command',

@@ -1,40 +1,36 @@
-import type { StuckOn } from '../../problem/cause.js';
+import type { StuckFacts, StuckObstacle, StuckOn } from '../../problem/cause-facts/stuck-facts.js';
 import {
-  type Advice,
   bootOutput,
   change,
   checkMembers,
   describe,
   edit,
   type Incident,
+  type IncidentOf,
+  type PossibleSteps,
   rollBack,
   run,
 } from './step.js';
 
-const editAlarms = (it: Incident) =>
-  edit(
-    it,
-    'Updating.Alarms',
-    `correct or remove ${it.resource === undefined ? 'the alarms' : `"${it.resource}"`}`,
-  );
+const editAlarms = (it: Incident, which: string) => edit(it, 'Updating.Alarms', `correct or remove ${which}`);
 
-const REMEDIES: Advice<StuckOn> = {
-  'alarm-missing': (it) => [change('alarm', `create the alarm "${it.resource}"`), editAlarms(it)],
-  'alarm-without-data': (it) => [
-    change(
-      'alarm',
-      `let the alarm "${it.resource}" treat missing data as not breaching, or publish its metric`,
-    ),
-    editAlarms(it),
+const REMEDIES: { readonly [On in StuckOn]: (it: Incident, facts: StuckFacts[On]) => PossibleSteps } = {
+  'alarm-missing': (it, { resource }) => [
+    change('alarm', `create the alarm "${resource}"`),
+    editAlarms(it, `"${resource}"`),
   ],
-  'alarm-firing': (it) => [
-    change('alarm', `fix the cause of the alarm "${it.resource}"`),
+  'alarm-without-data': (it, { resource }) => [
+    change('alarm', `let the alarm "${resource}" treat missing data as not breaching, or publish its metric`),
+    editAlarms(it, `"${resource}"`),
+  ],
+  'alarm-firing': (it, { resource }) => [
+    change('alarm', `fix the cause of the alarm "${resource}"`),
     rollBack(it),
-    editAlarms(it),
+    editAlarms(it, `"${resource}"`),
   ],
   'alarms-unreadable': (it) => [
     change('policy', "allow Holdfast's role cloudwatch:DescribeAlarms; in an outage of CloudWatch, wait"),
-    editAlarms(it),
+    editAlarms(it, 'the alarms'),
   ],
   clock: () => [change('clock', "synchronize the clocks of the group's instances")],
   agent: () => [
@@ -43,33 +39,37 @@ const REMEDIES: Advice<StuckOn> = {
       "restore the SSM agent or the network of the group's instances, so that commands start in time",
     ),
   ],
-  drain: (it) => [
-    change('drain', `fix the reason why the drain of ${it.resource} is refused`),
+  drain: (it, { resource }) => [
+    change('drain', `fix the reason why the drain of ${resource ?? 'the member'} is refused`),
     checkMembers(it),
   ],
-  hook: (it) => [change('hook', `get the handler of the hook BeforeEnd to answer for ${it.resource}`)],
+  hook: (_, { resource }) => [
+    change('hook', `get the handler of the hook BeforeEnd to answer for ${resource}`),
+  ],
   quorum: (it) => [
     checkMembers(it),
     change('cluster', 'restore the members that the cluster needs before it can lose one'),
   ],
-  protection: (it) => [
-    run(`group protect ${it.group} ${it.resource} --end`, 'lets the rollout replace the instance'),
+  protection: (it, { resource }) => [
+    run(`group protect ${it.group} ${resource} --end`, 'lets the rollout replace the instance'),
   ],
-  evacuation: (it) => [
-    run(`evacuate --zone ${it.resource} --end`, 'lets the rollout launch there, once the zone works again'),
+  evacuation: (_, { resource }) => [
+    run(`evacuate --zone ${resource} --end`, 'lets the rollout launch there, once the zone works again'),
   ],
-  failures: (it) => [
+  failures: (it, { resource }) => [
     rollBack(it),
-    bootOutput({ ...it, instance: it.resource }),
+    bootOutput({ ...it, instance: resource }),
     edit(it, 'Instance.Properties', 'correct what the new revision changed, here or in Flavor'),
   ],
 };
 
+/** A later release may have stored an obstacle that this one does not know. */
+const remediesFor = <On extends StuckOn>(it: Incident, obstacle: StuckObstacle<On>): PossibleSteps =>
+  Object.hasOwn(REMEDIES, obstacle.stuckOn) ? REMEDIES[obstacle.stuckOn](it, obstacle) : [];
+
 /** The steps for the cause come first, since a rollback does not get the release out. */
-export const stuckSteps: Advice<'stuck'>['stuck'] = (it) => {
-  // A later release may have stored an obstacle that this one does not know.
-  const remedies =
-    it.stuckOn !== undefined && Object.hasOwn(REMEDIES, it.stuckOn) ? REMEDIES[it.stuckOn](it) : [];
+export const stuckSteps = (it: IncidentOf<'rollout-stuck'>): PossibleSteps => {
+  const remedies = it.stuckOn === undefined ? [] : remediesFor<StuckOn>(it, it);
   const steps = [...(it.because ?? []), ...remedies, describe(it), rollBack(it)].flatMap(
     (step) => step || [],
   );

@@ -1,7 +1,8 @@
-import { change, type Incident, type Step } from './step.js';
+import type { SharedFailureFacts } from '../../problem/cause-facts/member-facts.js';
+import { change, type Step } from './step.js';
 
 /** A redirect or a client error usually means that the target group checks the wrong path. */
-export const fixTargetCheck = ({ targetAnswer }: Incident): Step | undefined =>
+export const fixTargetCheck = ({ targetAnswer }: SharedFailureFacts): Step | undefined =>
   targetAnswer &&
   change(
     'target-group',

@@ -16,7 +16,7 @@ import type {
   StateView,
   TimelineEvent,
 } from '../../../../lib/console/protocol.js';
-import { type ProblemName, problemRank } from '../../../../lib/core/problem/problem.js';
+import { type ProblemName, problemRank, rulesOf } from '../../../../lib/core/problem/problem.js';
 import { stepsFor } from '../../../../lib/core/state/advice/steps-for.js';
 
 /** All that a server would tell a page that opens a stream. */
@@ -78,9 +78,10 @@ export const blocked = (group: string, name: ProblemName, cause: string, more = 
     level: 'blocked',
     name,
     cause,
-    next: stepsFor({ name, why: cause, ...more }, { group, now: 0 }).flatMap(({ command, does }) =>
-      command ? { command, does } : [],
-    ),
+    next: stepsFor(
+      { name, why: cause, cause: rulesOf(name).cause ?? { kind: 'unknown' }, ...more },
+      { group, now: 0 },
+    ).flatMap(({ command, does }) => (command ? { command, does } : [])),
   };
   return { state, problems: [problem] };
 };

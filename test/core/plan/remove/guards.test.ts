@@ -117,7 +117,7 @@ const CASES: Readonly<Record<Guard, Case>> = {
             stage: 'launch',
             count: 0,
             at: NOON,
-            cause: { kind: 'resource-missing' },
+            cause: { kind: 'resource-missing', key: 'Instance.Properties.Subnets' },
           },
         },
       ],
