@@ -53,3 +53,16 @@ it('suggests only commands that exist, and none of the AWS CLI on the local clou
     ]);
   }
 });
+
+it('offers to replace a pet whose termination waits for a snapshot, and no pet of a late schedule', () => {
+  const commandsFor = (instances?: string) =>
+    stepsFor(
+      { name: 'action refused', why: '', cause: { kind: 'snapshot-failing', instances } },
+      { group: 'db', now: 0 },
+    ).flatMap(({ risk, command }) => (risk ? command : []));
+  expect(commandsFor(instance)).toEqual([
+    `holdfast group destroy-instance db ${instance}`,
+    'holdfast group edit db',
+  ]);
+  expect(commandsFor()).toEqual(['holdfast group edit db']);
+});
